@@ -128,8 +128,6 @@ static int load_chain(struct hqd *h, const PGresult *r)
 		return went_back("roster", h->roster_version, get_u64(r, 0, BOOKS_ROSTER_VERSION));
 	h->hq_epoch = (uint32_t)get_u64(r, 0, BOOKS_HQ_EPOCH);
 	h->n_skips = (uint32_t)get_u64(r, 0, BOOKS_N_SKIPS);
-	if (h->next_node < pg_int(r, 0, BOOKS_FIRST_STORE))
-		h->next_node = (int32_t)pg_int(r, 0, BOOKS_FIRST_STORE);
 	h->counted_decisions = get_u64(r, 0, BOOKS_COUNTED_DECISIONS);
 	h->roster_version = get_u64(r, 0, BOOKS_ROSTER_VERSION);
 	if (h->first_rules < get_u64(r, 0, BOOKS_FIRST_RULES))

@@ -51,17 +51,17 @@ WHERE state = 'active' AND EXISTS (SELECT FROM due)
 
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules, first_open_day,
---   is_unverified, is_same_database, n_skips, is_promoted, approvals, first_store, counted_decisions, has_lost_hosts,
+--   is_unverified, is_same_database, n_skips, is_promoted, approvals, counted_decisions, has_lost_hosts,
 --   keys_mac, tick
 -- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
 	witness IS DISTINCT FROM trib.witness() AS is_unverified,
 	(database_id = trib.database_id()) IS TRUE AS is_same_database,
-	first_store / 1024 AS n_skips, -- see trib.skip_store_numbers()
+	skips AS n_skips,
 	trib.is_promoted_from(database_id) AS is_promoted,
 	(SELECT approvals FROM trib.failover) AS approvals,
-	first_store, counted_decisions, has_lost_hosts,
+	counted_decisions, has_lost_hosts,
 	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac,
 	(SELECT tick FROM trib.watermark) AS tick
 FROM trib.chain

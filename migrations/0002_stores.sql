@@ -18,7 +18,7 @@ CREATE TABLE trib.chain (
 	has_lost_hosts boolean NOT NULL DEFAULT false, -- stores' hosts were lost together with the database
 	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
 	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
-	first_store integer NOT NULL DEFAULT 1, -- lower numbers may belong to stores that a restore has lost
+	skips integer NOT NULL DEFAULT 0, -- how often HQ has skipped decision numbers, after a possible restore
 	first_rules bigint NOT NULL DEFAULT 1, -- lower versions may belong to rule sets that only an offline region has
 	-- The value of trib.database_id() when trib-hq last knew that the books were complete.
 	database_id text,
@@ -40,7 +40,7 @@ CREATE TABLE trib.region (
 	software text,
 	last_seen timestamptz,
 	created_at timestamptz NOT NULL DEFAULT now(),
-	-- HQ has skipped store numbers and rule versions for this region, and its relay has not connected since.
+	-- HQ has skipped decision numbers and rule versions for this region, and its relay has not connected since.
 	is_skipped boolean NOT NULL DEFAULT false
 );
 

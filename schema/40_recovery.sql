@@ -32,15 +32,30 @@ EXCEPTION WHEN insufficient_privilege THEN
 END
 $$;
 
--- Skips 1024 store numbers `times` times.
-CREATE OR REPLACE FUNCTION trib.skip_store_numbers(times integer) RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.chain SET first_store = greatest(first_store, (SELECT max(store) FROM trib.store)) + 1024 * times
+-- Returns the node numbers for `n` new stores, counted by `nth` from 1. They are the first unused ones from the clock's
+-- second on (MD19), and have six digits. It locks nothing: only HQ's writer adds stores.
+CREATE OR REPLACE FUNCTION trib.free_nodes(n integer, at timestamptz DEFAULT now())
+RETURNS TABLE (nth bigint, node integer)
+LANGUAGE sql STABLE AS $$
+	WITH used AS (
+		SELECT store FROM trib.store
+		UNION ALL
+		SELECT store FROM trib.removed_store
+	), candidate AS (
+		SELECT step, (100000 + (extract(epoch FROM at)::bigint + step) % 900000)::integer AS store
+		FROM generate_series(0, (SELECT count(*) FROM used) + n) step
+	)
+	SELECT row_number() OVER (ORDER BY step), store
+	FROM candidate c
+	WHERE NOT EXISTS (SELECT FROM used u WHERE u.store = c.store)
+	ORDER BY step
+	LIMIT n
 $$;
 
--- Skips store numbers `times` times, and cancels all unused enrollment codes. After a restore, stores may have been
--- enrolled, and codes used, that this database does not know. Returns how many codes it has cancelled.
+-- Skips decision numbers `times` times, and cancels all unused enrollment codes. After a restore, decisions may have
+-- been made, and codes used, that this database does not know. Returns how many codes it has cancelled.
 CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGUAGE sql AS $$
-	SELECT trib.skip_store_numbers(times);
+	UPDATE trib.chain SET skips = skips + times;
 
 	WITH c AS (
 		UPDATE trib.enroll_code
@@ -757,8 +772,8 @@ BEGIN
 END
 $$;
 
--- Records an operator's `books resume`, with the override `allowed` and its reason. It skips store numbers, and rule
--- versions below `rules`, because an offline region may know them.
+-- Records an operator's `books resume`, with the override `allowed` and its reason. It skips decision numbers, and
+-- rule versions below `rules`, because an offline region may know them.
 CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.resumed (override, reason) SELECT allowed, why FROM trib.skip_numbers(1);
 
@@ -766,8 +781,8 @@ CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) 
 $$;
 
 -- Prepares HQ to continue without the reports of these regions after a plain restart (MD6). Like trib.resume(), it
--- skips store numbers, and rule versions below `rules`, but enrollment codes stay valid. It skips only once for each
--- outage of a region. Otherwise a machine that restarts again and again would use up the store numbers.
+-- skips decision numbers, and rule versions below `rules`, but enrollment codes stay valid. It skips only once for each
+-- outage of a region. Otherwise a machine that restarts again and again would use up the decision numbers.
 -- It always skips if a snapshot `may_lack_stores` (MD17).
 CREATE OR REPLACE FUNCTION trib.skip_for_regions(regions integer[], rules bigint, may_lack_stores boolean)
 RETURNS void
@@ -775,8 +790,7 @@ LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE trib.region SET is_skipped = true WHERE region = ANY (regions) AND NOT is_skipped;
 	IF FOUND OR may_lack_stores THEN
-		PERFORM trib.skip_store_numbers(1);
-		UPDATE trib.chain SET first_rules = greatest(first_rules, rules);
+		UPDATE trib.chain SET skips = skips + 1, first_rules = greatest(first_rules, rules);
 	END IF;
 END
 $$;

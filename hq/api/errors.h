@@ -269,9 +269,6 @@ struct http_request;
 	X(HQ_ERROR_CHAIN_FULL, 409, "chain_full", \
 	  "连锁最多有 131072 个代次（含已停用的主机），无法再让这些主机入网。现有主机不受影响。", \
 	  "No room for these hosts: a chain can have 131,072 incarnations, ended ones included.") \
-	X(HQ_ERROR_NO_STORE_NUMBERS, 409, "chain_full", \
-	  "连锁的节点编号已用完，无法再新增门店。现有门店仍可更换主机。", \
-	  "The chain has no node numbers left for new stores. The present stores can still get new hosts.") \
 	X(HQ_ERROR_STORE_FULL, 409, "store_full", \
 	  "该门店已用过 1023 台主机，达到上限。请关闭该门店，再用新的门店编号入网。", \
 	  "This store has had 1,023 hosts, which is the limit. Close it, and enrol it under a new code.") \

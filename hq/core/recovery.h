@@ -37,7 +37,7 @@
  *   MD5 An operator's confirmation takes effect within RECOVERY_PATIENCE_MS, whatever a host or a
  *       relay claims to have. Otherwise a dishonest node could delay the recovery for ever.
  *   MD6 HQ leaves ASKING without a relay's report and without a confirmation only if nothing in
- *       `enum recovery_obstacle` applies, and only after it has skipped the store numbers and rule
+ *       `enum recovery_obstacle` applies, and only after it has skipped the decision numbers and rule
  *       versions that this relay may know. The down logs of that relay stay closed (MD2). So if
  *       the database was restored after all, the relay can still hand back what it has.
  *   MD7 While a user's revocation of an incarnation is only stored, its down log is closed, and
@@ -74,7 +74,9 @@
  *       who confirms the restart stands in for that node, and overrules no sign of a restore. After that
  *       confirmation, or a later watermark, HQ skips numbers even if all nodes that it knows have reported.
  *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
- *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too. */
+ *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too.
+ *  MD19 A new store's node number follows the clock, not the books. A restore may have lost each trace of a
+ *       store that is offline. If another store got its number, its sales could never be booked. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -193,7 +195,7 @@ enum recovery_step_kind {
 	RECOVERY_DO_MOVE_BACK, /* move back what the pool has twice after a repeated sweep (MD18) */
 	RECOVERY_DO_SETTLE, /* fill the pool where it is below zero: with stranded value, or as a loss */
 	RECOVERY_DO_END_LOG, /* append `Ended` for the stream */
-	RECOVERY_DO_SKIP_NUMBERS, /* skip store numbers and rule versions, then set start.has_skipped */
+	RECOVERY_DO_SKIP_NUMBERS, /* skip decision numbers and rule versions, then set start.has_skipped */
 };
 
 struct recovery_step {

@@ -343,8 +343,7 @@ struct hqd {
 	uint8_t account_key[ACCOUNT_KEY_BYTES];
 	uint8_t admin_token_hash[32];
 	uint32_t hq_epoch;
-	uint32_t n_skips; /* how often HQ has skipped store numbers, after a possible restore */
-	int32_t next_node; /* above the numbers that were skipped, and those of all streams */
+	uint32_t n_skips; /* how often HQ has skipped decision numbers, after a possible restore */
 	uint64_t counted_decisions; /* see cards_next_decision_no() */
 	uint64_t roster_version;
 

@@ -139,8 +139,6 @@ struct hq_stream *streams_add(struct hqd *h, const struct hq_stream *proto,
 	s->down_watched_ms = hq_mono_ms(); /* watch_down() begins to wait now */
 	s->older = h->by_node[s->node];
 	h->by_node[s->node] = s;
-	if (h->next_node <= s->node)
-		h->next_node = s->node + 1;
 	h->streams[h->n_streams++] = s;
 	*index_at(&h->by_code, s->code, strlen(s->code)) = s;
 	index_key(h, s->sign_key, s);

@@ -586,13 +586,6 @@ const struct finding_text finding_texts_chain[] = {
 	  "达到上限后，该主机的流水或下行日志无法再增加。",
 	  "Give it a new incarnation, which begins at 1: tribctl store replace {where}.",
 	  "请执行 tribctl store replace {where}；新代次的序号从 1 开始。" },
-	{ "limit_nodes", "{used} of {limit} node numbers are used ({percent} %)",
-	  "节点编号已用 {used} 个，上限为 {limit}（{percent}%）",
-	  "HQ skips 1024 numbers after each restore, and whenever it continues without a region. "
-	  "At the limit, no store can be added.",
-	  "每次数据库回退后，或总部在有区域离线时继续运行，都会跳过 1024 个编号。达到上限后无法新增门店。",
-	  "Avoid restarting PostgreSQL while a region is offline.",
-	  "有区域离线时，请避免重启 PostgreSQL。" },
 	{ "limit_decisions", "{used} of {limit} decision numbers are used ({percent} %)",
 	  "决定编号已用 {used} 个，上限为 {limit}（{percent}%）",
 	  "Each import, adjustment, coupon and reward needs one. At the limit, HQ can issue none.",

@@ -53,8 +53,6 @@ void api_examine_limits(const struct hqd *h, json_t *f)
 	size_t before = json_array_size(f);
 
 	(void)doctor_check_limit(f, "limit_incarnations", "", h->n_streams, HQ_MAX_INCARNATIONS);
-	(void)doctor_check_limit(f, "limit_nodes", "",
-				 h->next_node > 0 ? (uint64_t)h->next_node - 1 : 0, NODE_MAX);
 	(void)doctor_check_limit(f, "limit_decisions", "", cards_next_decision_no(h) - 1,
 				 LOT_SEQ_MAX);
 	(void)doctor_check_limit(f, "limit_transit", "",

@@ -219,11 +219,6 @@ static bool examine(struct call *c, const PGresult *rows, json_t *fresh)
 		api_refuse(c->req, HQ_ERROR_CHAIN_FULL);
 		return false;
 	}
-	if (json_array_size(fresh) > 0 &&
-	    (size_t)c->h->next_node + json_array_size(fresh) > NODE_MAX + 1) {
-		api_refuse(c->req, HQ_ERROR_NO_STORE_NUMBERS);
-		return false;
-	}
 	for (size_t i = 0; i < json_array_size(fresh); i++)
 		if (!check_region(c, fresh, i))
 			return false;

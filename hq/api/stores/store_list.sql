@@ -26,23 +26,12 @@ WITH listed AS (
 		AS (store text, region int, entity text, time_zone text, cutoff_min int, phone text)
 	) WITH ORDINALITY AS l(code, region, entity, time_zone, cutoff_min, phone, ordinal)
 	LEFT JOIN trib.store s ON s.code = l.code
-), used AS (
-	SELECT store FROM trib.store
-	UNION
-	SELECT store FROM trib.removed_store
-), free AS (
-	SELECT n, row_number() OVER (ORDER BY n) AS nth_new
-	FROM trib.chain c
-	CROSS JOIN generate_series(
-		c.first_store, c.first_store + (SELECT count(*) FROM used)::int + jsonb_array_length(@list::jsonb)
-	) n
-	WHERE n NOT IN (SELECT store FROM used)
 )
 INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, phone, state)
-SELECT coalesce(l.node, f.n), l.code, l.region, coalesce(l.entity, l.old_entity, 'default'),
+SELECT coalesce(l.node, f.node), l.code, l.region, coalesce(l.entity, l.old_entity, 'default'),
 	coalesce(l.time_zone, l.old_zone, trib.chain_zone()), coalesce(l.cutoff_min, l.old_cutoff, 0), l.phone, 'new'
 FROM listed l
-LEFT JOIN free f ON f.nth_new = l.nth_new
+LEFT JOIN trib.free_nodes(jsonb_array_length(@list::jsonb)) f ON f.nth = l.nth_new
 ON CONFLICT (code) DO UPDATE
 SET region = excluded.region, entity = excluded.entity, time_zone = excluded.time_zone,
 	cutoff_min = excluded.cutoff_min, phone = coalesce(excluded.phone, t.phone)

@@ -281,8 +281,6 @@ void call_enroll_store(struct call *c)
 		api_refuse(c->req, HQ_ERROR_STORE_ENROLLED);
 	else if (!streams_has_room(c->h, 1))
 		api_refuse(c->req, HQ_ERROR_CHAIN_FULL);
-	else if (c->h->next_node > NODE_MAX && streams_find_newest(c->h, store.code) == NULL)
-		api_refuse(c->req, HQ_ERROR_NO_STORE_NUMBERS);
 	else if (relay_is_ready(c, region) &&
 		 api_use_permit(c->req, &host_proposals, "enroll_store", store.code,
 				api_terms_of(c), reason))

@@ -4,20 +4,11 @@
 {SETTINGS_CHECK_ZONE}
 
 -- name: add_store(code, region, entity, time_zone, cutoff_min)
--- Adds a store with the lowest number that was never used, or changes a store that is still new. A null parameter
--- means the default, or no change.
-WITH used AS (
-	SELECT store FROM trib.store
-	UNION
-	SELECT store FROM trib.removed_store
-)
+-- Adds a store, or changes a store that is still new. A null parameter means the default, or no change.
 INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, state)
-SELECT (
-	SELECT min(c.n)
-	FROM (SELECT first_store AS n FROM trib.chain UNION ALL SELECT store + 1 FROM used) c
-	WHERE c.n >= (SELECT first_store FROM trib.chain) AND NOT EXISTS (SELECT 1 FROM used s WHERE s.store = c.n)
-), @code, @region::int, coalesce(@entity, 'default'), coalesce(@time_zone, trib.chain_zone()),
+SELECT node, @code, @region::int, coalesce(@entity, 'default'), coalesce(@time_zone, trib.chain_zone()),
 	coalesce(@cutoff_min::int, 0), 'new'
+FROM trib.free_nodes(1)
 ON CONFLICT (code) DO UPDATE
 SET region = excluded.region, entity = coalesce(@entity, t.entity), time_zone = coalesce(@time_zone, t.time_zone),
 	cutoff_min = coalesce(@cutoff_min::int, t.cutoff_min)

@@ -6,6 +6,7 @@ has to wait for a time in order to show that HQ does not continue."""
 
 import concurrent.futures
 import contextlib
+import os
 import pathlib
 import subprocess
 import time
@@ -19,7 +20,7 @@ from harness import TOP, wait_until
 from incarnations_case import REASON
 from restore_case import BackedUpChain, RestoreCase, restart_all_but
 
-NUMBERS = "SELECT first_store, first_rules FROM trib.chain"
+NUMBERS = "SELECT skips, first_rules FROM trib.chain"
 STORED = "SELECT 1 FROM trib.stored_revocation UNION ALL SELECT 1 FROM trib.card_due"
 
 
@@ -41,17 +42,16 @@ class RestartedChain(BackedUpChain):
             pass
 
     def take_snapshot(self):
-        """Copy the cluster, and the one file of HQ's data folder that can show a restore."""
+        """Copy the cluster and HQ's data folder."""
         with self.hq_machine_off() as cluster:
-            subprocess.run(["cp", "-a", cluster, f"{cluster}.copy"], check=True)
-            self.last_message = pathlib.Path(self.hq()["data"], "last-message").read_bytes()
+            for folder in (cluster, self.hq()["data"]):
+                subprocess.run(["cp", "-a", folder, f"{folder}.copy"], check=True)
 
     def put_back_snapshot(self, with_data_folder=True, with_regions=()):
         with self.hq_machine_off() as cluster:
-            cluster.rename(f"{cluster}.lost")
-            pathlib.Path(f"{cluster}.copy").rename(cluster)
-            if with_data_folder:
-                pathlib.Path(self.hq()["data"], "last-message").write_bytes(self.last_message)
+            for folder in (cluster, self.hq()["data"]) if with_data_folder else (cluster,):
+                os.rename(folder, f"{folder}.lost")
+                os.rename(f"{folder}.copy", folder)
             for region in with_regions:
                 self.restore_relay(region)
 
@@ -128,8 +128,7 @@ class PlainRestart(ThreeRegions):
         closed_end = "SELECT down_seq FROM trib.incarnation JOIN trib.store USING (store) WHERE code = '0301'"
         before = chain.sql(closed_end)
         self.spend(enrol(), card, 100)
-        chain.issue_code("0103", 1)
-        self.assertGreater(int(chain.sql("SELECT store FROM trib.store WHERE code = '0103'")[0][0]), 1024)
+        self.assertEqual(chain.sql("SELECT skips FROM trib.chain"), [["1"]])
         version = chain.publish_rules(f"{TOP}/deploy/examples/rules/base.json")
         self.assertGreater(version, rules + 100)
         self.assertEqual(chain.sql(closed_end), before)
@@ -187,7 +186,7 @@ class PlainRestart(ThreeRegions):
 
         self.spend(self.b, card, 300)
         self.spend(enrol(), card, 100)
-        self.assertEqual(chain.sql("SELECT first_store > 1024, first_rules > 100 FROM trib.chain"), [["t", "t"]])
+        self.assertEqual(chain.sql("SELECT skips, first_rules > 100 FROM trib.chain"), [["1", "t"]])
         self.hq("books/confirm-restart", "nothing_awaited")
         chain.start(self.c)
         self.spend(self.c, card, 500)
@@ -368,6 +367,37 @@ class Snapshot(ThreeRegions):
 
         chain.wait_logged("books_restored proof=watermark")
         self.assert_refused()
+
+
+@pytest.mark.slow
+class StoreNewerThanTheSnapshot(Cards, RestoreCase):
+    """No node that HQ knows has a trace of the lost store, and HQ takes the same steps a second time (MD19)."""
+
+    def test_its_sales_are_booked_though_another_store_has_enrolled_meanwhile(self):
+        chain = self.chain = self.enterContext(RestartedChain(stores=1, regions=1, online_wait_ms=3000))
+        first = chain.store("0101")
+        chain.wait_at_rest()
+        chain.kill(first)
+        chain.save_relay(1)
+        chain.take_snapshot()
+        chain.tribctl("books", "resume", *REASON)
+        chain.wait_books(epoch=1)
+        lost = chain.add_store("0102", 1)
+        card = self.booked_card(lost, 5000)
+        self.sell(lost, card, 300)
+        chain.kill(lost)
+
+        chain.put_back_snapshot(with_regions=(1,))
+        chain.tribctl("books", "resume", *REASON)
+        chain.wait_books(epoch=1)
+        chain.start(first)
+        new = chain.add_store("0103", 1)
+        chain.start(lost)
+
+        chain.wait_books()
+        self.spend(new, card, 700)
+        self.prove("books_restored")
+        self.assertEqual(self.of_card(card), 4000)
 
 
 @pytest.mark.slow

@@ -65,8 +65,8 @@ class ManyIncarnations(unittest.TestCase):
             print(proof)
             self.assertEqual(proof["differences"], [])
             self.assertGreater(proof["entries"], 3 * hosts)
-            self.assertEqual(chain.sql("SELECT count(*) FROM trib.incarnation WHERE store > 1 AND booked_seq = 3"),
-                             [[str(hosts)]])
+            self.assertEqual(chain.sql("SELECT count(*) FROM trib.incarnation JOIN trib.store USING (store)"
+                                       " WHERE region > 1 AND booked_seq = 3"), [[str(hosts)]])
             self.assertEqual(chain.sql("SELECT sum(principal) FROM trib.holding"), [[str(3000 * hosts)]])
             self.assertIn("regions_ok", [f["code"] for f in findings])
             notes = chain.sql("SELECT count(*) FROM trib.down_log WHERE trib.field_of(bytes, 50) IS NOT NULL")

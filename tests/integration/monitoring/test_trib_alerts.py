@@ -210,7 +210,7 @@ class Troubles(AlertsCase):
             SELECT copy.* FROM trib.incarnation i, generate_series(901, 906) n, jsonb_populate_record(i,
                 jsonb_build_object('store', n,
                                    'sign_key', sha256(n::text::bytea), 'curve_key', sha256(n::text::bytea))) copy
-            WHERE i.store = 1;
+            WHERE i.store = (SELECT store FROM trib.store WHERE code = '0101');
             INSERT INTO trib.reported_status (store, incarnation, last_seen)
             SELECT n, 1, now() - interval '8 days' FROM generate_series(901, 906) n""")
 

@@ -14,6 +14,8 @@ from doctor_case import Examining
 from harness import Chain, http, wait_until
 from hq_link_case import Relay, enroll
 
+OF_0101 = "store = (SELECT store FROM trib.store WHERE code = '0101')"
+
 
 @contextlib.contextmanager
 def stopped_hq(chain):
@@ -114,7 +116,7 @@ class Limits(Examining):
             SELECT 1000 + n / 1000, 1 + n % 1000, 'ended', certificate, sha256(int4send(n)), sha256(int4send(-n)),
                 booked_head, down_head, now()
             FROM generate_series({first}, {last}) n, trib.incarnation
-            WHERE store = 1""")
+            WHERE {OF_0101}""")
 
     @unittest.skipUnless(os.environ.get("TRIB_CHAIN_FULL"), "it loads 131,073 incarnations: set TRIB_CHAIN_FULL=1")
     def test_the_last_incarnation_enrols_the_next_is_refused_and_hq_starts_with_more(self):
@@ -136,7 +138,7 @@ class Limits(Examining):
             self.assertIn("131,072", self.answer["error"]["message"]["en"])
             self.assertEqual(self.post("enrollments", stores=[{"store": "C", "region": 1}]), "chain_full")
             self.assertIn("131,072", chain.tribctl_status("store", "replace", "0101", "--yes", "--reason", "test")[1])
-            self.assertEqual(chain.sql("SELECT state FROM trib.incarnation WHERE store = 1"), [["active"]])
+            self.assertEqual(chain.sql(f"SELECT state FROM trib.incarnation WHERE {OF_0101}"), [["active"]])
 
             with stopped_hq(chain):
                 self.add_ended(131070, 131070)
@@ -152,12 +154,12 @@ class Limits(Examining):
         with Chain(stores=1, regions=1) as self.chain:
             chain = self.chain
 
-            def use(regions, nodes, decisions, down_seq):
+            def use(regions, decisions, down_seq):
                 with stopped_hq(chain):
                     self.add_regions(regions)
-                    chain.sql(f"UPDATE trib.chain SET first_store = {nodes} + 1, counted_decisions = {decisions}"
-                              f" - ({nodes} + 1) / 1024 * 65536 - (SELECT booked_seq FROM trib.incarnation"
-                              f" WHERE store = 0); UPDATE trib.incarnation SET down_seq = {down_seq} WHERE store = 1")
+                    chain.sql(f"UPDATE trib.chain SET counted_decisions = {decisions}"
+                              " - (SELECT booked_seq FROM trib.incarnation"
+                              f" WHERE store = 0); UPDATE trib.incarnation SET down_seq = {down_seq} WHERE {OF_0101}")
                 return {code: f.get("percent") for code, f in self.limits(chain.hq()).items()}
 
             account = chain.till("0101", "POST", "/v1/cards", {"card_no": "61000001"})[2]["account"]
@@ -166,16 +168,14 @@ class Limits(Examining):
             chain.restart_with(chain.relay(1), "max_stores = 1")
             wait_until(lambda: "limit_relay" in self.limits(chain.relay(1)))
             chain.kill(chain.relay(1))
-            self.assertEqual(use(204, 838859, 3435973835, 3435973835), {"limits_ok": None})
-            self.assertEqual(use(205, 838860, 3435973836, 3435973836),
-                             dict.fromkeys(("limit_regions", "limit_nodes", "limit_decisions", "limit_seq"), 80))
+            self.assertEqual(use(204, 3435973835, 3435973835), {"limits_ok": None})
+            self.assertEqual(use(205, 3435973836, 3435973836),
+                             dict.fromkeys(("limit_regions", "limit_decisions", "limit_seq"), 80))
 
-            use(257, 2**20 - 1, 2**32 - 1, 1)
+            use(257, 2**32 - 1, 1)
 
             self.assertEqual(self.post("regions/300/enroll"), "chain_full")
             self.assertIn("256 regions", self.answer["error"]["message"]["en"])
-            self.assertEqual(self.post("stores/A/enroll", region=1), "chain_full")
-            self.assertIn("node numbers", self.answer["error"]["message"]["en"])
             self.assertEqual(self.post(f"accounts/{account}/adjust", principal=100), 202)
             wait_until(lambda: chain.sql("SELECT 1 FROM trib.proposal p WHERE p::text LIKE '%lot_numbers_used_up%'"))
 
@@ -183,13 +183,13 @@ class Limits(Examining):
         with Chain(stores=1, regions=1) as self.chain:
             self.chain.kill(self.chain.relay(1))
             with stopped_hq(self.chain):
-                self.chain.sql("""
-                    UPDATE trib.incarnation SET state = 'ended', fenced_at = now() WHERE store = 1;
+                self.chain.sql(f"""
+                    UPDATE trib.incarnation SET state = 'ended', fenced_at = now() WHERE {OF_0101};
                     INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, curve_key,
                         booked_head, down_head)
-                    SELECT 1, 1023, 'active', certificate, sha256('a'), sha256('b'), booked_head, down_head
+                    SELECT store, 1023, 'active', certificate, sha256('a'), sha256('b'), booked_head, down_head
                     FROM trib.incarnation
-                    WHERE store = 1""")
+                    WHERE {OF_0101}""")
 
             said = self.chain.tribctl_status("store", "replace", "0101", "--yes", "--reason", "test")[1]
 

@@ -413,7 +413,7 @@ bool hq_write_recovery(struct hq *h, struct hq_op *op)
 		hq_end_log(h, op);
 		break;
 	case RECOVERY_DO_MOVE_BACK: /* see next_step() */
-	case RECOVERY_DO_SKIP_NUMBERS: /* the simulator chooses store numbers and versions itself */
+	case RECOVERY_DO_SKIP_NUMBERS: /* the simulator chooses numbers and versions itself */
 		break;
 	}
 	return disk_has_writes(&h->disk);
