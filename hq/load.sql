@@ -52,7 +52,7 @@ WHERE state = 'active' AND EXISTS (SELECT FROM due)
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules, first_open_day,
 --   is_unverified, is_same_database, n_skips, is_promoted, approvals, counted_decisions, has_lost_hosts,
---   keys_mac, tick
+--   keys_mac, tick, outage_ms
 -- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
@@ -63,8 +63,11 @@ SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, firs
 	(SELECT approvals FROM trib.failover) AS approvals,
 	counted_decisions, has_lost_hosts,
 	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac,
-	(SELECT tick FROM trib.watermark) AS tick
+	w.tick,
+	-- A tick in the future shows that the clock cannot measure the outage.
+	(1000 * extract(epoch FROM greatest(pg_postmaster_start_time() - w.at, w.at - now(), '0')))::int8 AS outage_ms
 FROM trib.chain
+CROSS JOIN trib.watermark w
 
 -- name: regions
 -- columns: region, state, sign_key, curve_key, listen_endpoint, enroll_endpoint, software, certificate

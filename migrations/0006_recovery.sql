@@ -100,7 +100,8 @@ CREATE TABLE trib.debt_sent (
 -- One row: the tick of HQ's latest watermark (MD17).
 CREATE TABLE trib.watermark (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),
-	tick bigint NOT NULL DEFAULT 0
+	tick bigint NOT NULL DEFAULT 0,
+	at timestamptz NOT NULL DEFAULT now() -- when HQ wrote the tick (MD20)
 );
 INSERT INTO trib.watermark DEFAULT VALUES;
 

@@ -147,6 +147,12 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		l->is_unreported = false;
 }
 
+/* MD20 */
+static bool is_outage_long(const struct recovery *m)
+{
+	return m->start.outage_ms > RECOVERY_OUTAGE_MAX_MS;
+}
+
 bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *w, uint32_t epoch)
 {
 	struct recovery_start *s = &m->start;
@@ -163,7 +169,7 @@ bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *
 		return false; /* the node had lost its link, so it knows nothing of what followed */
 	if (has_decisions || w->tick > s->tick)
 		s->evidence = RECOVERY_EVIDENCE_LATER;
-	else if (s->evidence < RECOVERY_EVIDENCE_CURRENT)
+	else if (s->evidence < RECOVERY_EVIDENCE_CURRENT && !is_outage_long(m))
 		s->evidence = RECOVERY_EVIDENCE_CURRENT;
 	return false;
 }
@@ -461,18 +467,20 @@ enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned
 		return RECOVERY_OBSTACLE_LOSS_REPORTED;
 	if (2 * n_awaited > m->start.n_relays)
 		return RECOVERY_OBSTACLE_FEW_RELAYS;
-	return m->start.evidence == RECOVERY_EVIDENCE_NONE ? RECOVERY_OBSTACLE_NO_WATERMARK :
-							     RECOVERY_OBSTACLE_NONE;
+	if (m->start.evidence != RECOVERY_EVIDENCE_NONE)
+		return RECOVERY_OBSTACLE_NONE;
+	return is_outage_long(m) ? RECOVERY_OBSTACLE_LONG_OUTAGE : RECOVERY_OBSTACLE_NO_WATERMARK;
 }
 
 bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited)
 {
 	enum recovery_obstacle why = recovery_find_obstacle(m, n_awaited);
+	bool lacks_witness = why == RECOVERY_OBSTACLE_NO_WATERMARK ||
+			     why == RECOVERY_OBSTACLE_LONG_OUTAGE;
 
-	if (m->state != RECOVERY_ASKING ||
-	    (why != RECOVERY_OBSTACLE_NO_WATERMARK && why != RECOVERY_OBSTACLE_NONE))
+	if (m->state != RECOVERY_ASKING || (!lacks_witness && why != RECOVERY_OBSTACLE_NONE))
 		return false;
-	if (why == RECOVERY_OBSTACLE_NO_WATERMARK)
+	if (lacks_witness)
 		m->start.evidence = RECOVERY_EVIDENCE_USER;
 	return true;
 }

@@ -76,7 +76,9 @@
  *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
  *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too.
  *  MD19 A new store's node number follows the clock, not the books. A restore may have lost each trace of a
- *       store that is offline. If another store got its number, its sales could never be booked. */
+ *       store that is offline. If another store got its number, its sales could never be booked.
+ *  MD20 No watermark confirms a restart after an outage of more than RECOVERY_OUTAGE_MAX_MS. HQ may have been
+ *       running meanwhile, out of that node's reach, and then have been put back. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -84,6 +86,7 @@
 
 #define RECOVERY_GRACE_MS 12000u /* whoever has lost a link tries again within 10 s */
 #define RECOVERY_PATIENCE_MS 600000u
+#define RECOVERY_OUTAGE_MAX_MS 300000u /* enough for a server to boot */
 #define RECOVERY_WATERMARK_LAG \
 	3u /* ticks; a host gets its watermark with the relay's next heartbeat */
 
@@ -107,6 +110,7 @@ enum recovery_obstacle { /* why HQ must wait for a node that has not reported (M
 	RECOVERY_OBSTACLE_LATER_WATERMARK,
 	RECOVERY_OBSTACLE_LOSS_REPORTED,
 	RECOVERY_OBSTACLE_FEW_RELAYS, /* fewer than half of them have reported */
+	RECOVERY_OBSTACLE_LONG_OUTAGE,
 	RECOVERY_OBSTACLE_NO_WATERMARK,
 };
 
@@ -127,6 +131,7 @@ struct recovery_start { /* what HQ knows of its start; zero: it waits for all re
 	bool is_promoted; /* failover has promoted it */
 	bool has_last_message; /* the database has the down message that HQ last noted as sent */
 	uint64_t tick, seq; /* as in a watermark; of the database as HQ found it */
+	uint64_t outage_ms; /* from that tick to the start of PostgreSQL */
 	enum recovery_evidence evidence;
 	unsigned n_relays; /* that HQ asks */
 	bool is_loss_reported; /* a relay has claimed more of a down log than the books have */
@@ -265,7 +270,7 @@ bool recovery_needs_hosts(const struct recovery *m);
 enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited);
 
 /* A user states that HQ's machine was only restarted (MD17). Returns false, and changes nothing, unless HQ is in
- * ASKING and lacks at most a watermark. */
+ * ASKING and lacks at most a watermark that counts. */
 bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited);
 
 /* The first entry after the incarnation's next fence; 0: no fence is due. */

@@ -375,6 +375,14 @@ const struct finding_text finding_texts_chain[] = {
 	  "Switch the offline stores on. If you cannot, and nobody has put back a snapshot, an owner or "
 	  "a user in operations can confirm the restart in the console, under Settings › Diagnostics.",
 	  "请让离线门店开机联网。如果做不到，且没有人回滚过快照，可由负责人或运营人员在管理后台的“设置 › 诊断”中确认只是重启。" },
+	{ "books_long_outage", "According to its database, HQ was off for {outage_ms}",
+	  "按数据库的记录，总部停机了 {outage_ms}",
+	  "If HQ was working during that time, its machine was put back from a snapshot, or its clock is wrong. "
+	  "HQ cannot rule out a snapshot, so it waits for the offline relays and stores.",
+	  "如果总部在这段时间里其实运行过，说明服务器被回滚到了快照，或者时钟有误。总部无法排除回滚的可能，因此等待离线的中继和门店。",
+	  "Bring them online. If you cannot, and nobody has put back a snapshot, an owner or "
+	  "a user in operations can confirm the restart in the console, under Settings › Diagnostics.",
+	  "请让它们开机联网。如果做不到，且没有人回滚过快照，可由负责人或运营人员在管理后台的“设置 › 诊断”中确认只是重启。" },
 	{ "books_loss_reported", "A relay reports messages that the database lacks",
 	  "有中继报告了数据库中没有的消息",
 	  "The database may be an older copy, though the relay has not proven that. So all relays must report.",

@@ -8,10 +8,12 @@ import { notify } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
 import { may } from '../session.js'
 
+const UNCONFIRMED = ['books_no_watermark', 'books_long_outage']
+
 const confirmTitle = () => t('确认只是重启', 'Confirm the restart')
 
 const mayConfirmRestart = findings =>
-  may('books') && may('approve') && findings?.some(finding => finding.code === 'books_no_watermark')
+  may('books') && may('approve') && findings?.some(finding => UNCONFIRMED.includes(finding.code))
 
 const confirmRestart = reload =>
   openForm({

@@ -199,6 +199,7 @@ static void check_awaited(const struct hqd *h, json_t *f)
 		[RECOVERY_OBSTACLE_LATER_WATERMARK] = "books_later_watermark",
 		[RECOVERY_OBSTACLE_LOSS_REPORTED] = "books_loss_reported",
 		[RECOVERY_OBSTACLE_FEW_RELAYS] = "books_few_relays",
+		[RECOVERY_OBSTACLE_LONG_OUTAGE] = "books_long_outage",
 		[RECOVERY_OBSTACLE_NO_WATERMARK] = "books_no_watermark",
 	};
 	const struct recovery *m = h->recovery;
@@ -207,8 +208,9 @@ static void check_awaited(const struct hqd *h, json_t *f)
 
 	if (m->state == RECOVERY_ASKING && (n_awaited > 0 || recovery_needs_hosts(m)) &&
 	    obstacle != NULL)
-		doctor_add(f, DOCTOR_PROBLEM, "database", obstacle, "{s:i, s:i}", "unreported",
-			   (int)n_awaited, "regions", (int)m->start.n_relays);
+		doctor_add(f, DOCTOR_PROBLEM, "database", obstacle, "{s:i, s:i, s:I}", "unreported",
+			   (int)n_awaited, "regions", (int)m->start.n_relays, "outage_ms",
+			   (json_int_t)m->start.outage_ms);
 	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
 		if (r->is_awaited && !streams_may_decide(h))
 			doctor_add(f, DOCTOR_PROBLEM, "regions", "region_awaited", "{s:i}",

@@ -132,6 +132,7 @@ static void load_first(struct hqd *h, const PGresult *chain)
 		.has_last_message = !last_message_is_missing(h) && !h->is_report_lost,
 		.tick = (uint64_t)pg_int(chain, 0, PQfnumber(chain, "tick")),
 		.seq = ingest_hq_journal(h->ingest)->seq,
+		.outage_ms = (uint64_t)pg_int(chain, 0, PQfnumber(chain, "outage_ms")),
 		.n_relays = relays_count_awaited(h),
 	};
 	h->recovery->tick = h->recovery->start.tick;
@@ -227,6 +228,7 @@ static void log_asking(const struct recovery *m, unsigned n_awaited)
 		[RECOVERY_OBSTACLE_LATER_WATERMARK] = "later_watermark",
 		[RECOVERY_OBSTACLE_LOSS_REPORTED] = "loss_reported",
 		[RECOVERY_OBSTACLE_FEW_RELAYS] = "few_relays",
+		[RECOVERY_OBSTACLE_LONG_OUTAGE] = "long_outage",
 		[RECOVERY_OBSTACLE_NO_WATERMARK] = "no_watermark",
 	};
 	enum recovery_obstacle obstacle = recovery_find_obstacle(m, n_awaited);

@@ -30,7 +30,8 @@ class RestartedChain(BackedUpChain):
     @contextlib.contextmanager
     def hq_machine_off(self, *settings):
         """Meanwhile neither HQ nor PostgreSQL runs. Yields the folder of the cluster."""
-        self.kill(self.hq())
+        if self.process("hq").pid:
+            self.kill(self.hq())
         self._postgres("stop", "immediate")
         yield pathlib.Path(self.dir, "pg/data")
         self._postgres("start", *settings)
@@ -40,6 +41,11 @@ class RestartedChain(BackedUpChain):
     def reboot_hq(self):
         with self.hq_machine_off():
             pass
+
+    def stop_hq_since(self, interval):
+        """Stop HQ, and date its last tick back by this SQL interval."""
+        self.kill(self.hq())
+        self.sql(f"UPDATE trib.watermark SET at = now() - interval '{interval}'")
 
     def take_snapshot(self):
         """Copy the cluster and HQ's data folder."""
@@ -173,6 +179,21 @@ class PlainRestart(ThreeRegions):
 
         chain.heal(self.b)
         self.spend(self.b, card, 300)
+
+    @pytest.mark.extended
+    def test_a_clock_that_went_back_needs_a_confirmation_but_only_for_one_restart(self):
+        chain, card = self.chain, self.card(self.a, 1000)
+        self.cut_region(3)
+
+        chain.stop_hq_since("-1 day")
+        chain.reboot_hq()
+        self.assert_waits("long_outage")
+        self.hq("books/confirm-restart")
+        self.spend(self.b, card, 300)
+
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.watermark WHERE at <= now()"))
+        chain.reboot_hq()
+        self.spend(self.a, card, 700)
 
     def test_a_user_can_confirm_the_restart_but_a_replaced_relay_cannot(self):
         chain, card = self.chain, self.card(self.a, 1000)
@@ -334,6 +355,29 @@ class Snapshot(ThreeRegions):
         self.assert_refused()
 
         self.chain.heal(self.chain.relay(3))
+        self.assert_spent_once()
+
+    @pytest.mark.slow
+    def test_nodes_that_were_cut_off_since_the_snapshot_cannot_confirm_it(self):
+        """They have the same watermark as after a crash. Only the snapshot's age differs (MD20)."""
+        chain = self.chain
+        self.card_no, second = self.pooled_card()
+        chain.renew_watermarks(self.a, self.b)
+        chain.stop_hq_since("1 hour")
+        for region in (1, 2):
+            chain.cut(chain.relay(region), "reset")
+        chain.take_snapshot()
+        chain.tribctl("books", "resume", *REASON)
+        self.spend(second, self.card_no, 600)
+        chain.cut(chain.relay(3), "reset")
+
+        chain.put_back_snapshot()
+        for region in (1, 2):
+            chain.heal(chain.relay(region))
+        self.assert_waits("long_outage")
+        self.assert_refused()
+
+        chain.heal(chain.relay(3))
         self.assert_spent_once()
 
     @pytest.mark.extended

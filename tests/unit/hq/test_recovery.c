@@ -238,6 +238,23 @@ static void a_user_can_confirm_a_restart_that_no_node_can(void **state)
 	assert_true(show(0, 1, 1));
 }
 
+static void after_a_long_outage_only_a_user_can_confirm_the_restart(void **state)
+{
+	for (unsigned over_ms = 0; over_ms < 2; over_ms++) {
+		start(*state, RECOVERY_ASKING, 3);
+		recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+		recovery.start.outage_ms = 5 * 60 * 1000 + over_ms;
+
+		(void)show(0, 0, 0);
+
+		if (over_ms > 0) {
+			assert_waits(RECOVERY_OBSTACLE_LONG_OUTAGE);
+			assert_true(recovery_confirm_restart(&recovery, 1));
+		}
+		assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
+	}
+}
+
 static void a_later_watermark_overrules_a_confirmed_restart(void **state)
 {
 	start(*state, RECOVERY_ASKING, 3);
@@ -577,6 +594,7 @@ int main(void)
 		T(only_a_watermark_of_the_books_end_lets_hq_continue_without_a_node),
 		T(a_later_watermark_overrules_a_current_one),
 		T(a_user_can_confirm_a_restart_that_no_node_can),
+		T(after_a_long_outage_only_a_user_can_confirm_the_restart),
 		T(a_later_watermark_overrules_a_confirmed_restart),
 		T(a_reported_loss_overrules_a_confirmed_restart),
 		T(numbers_are_skipped_for_the_stores_that_a_snapshot_may_lack),
