@@ -120,7 +120,7 @@ CREATE OR REPLACE FUNCTION trib.held_json(accounts uuid[]) RETURNS jsonb LANGUAG
 				'principal', principal,
 				'bonus', bonus,
 				'points', points
-			) ORDER BY store
+			) ORDER BY store <> 0, trib.party_name(store)
 		),
 		'[]'
 	)

@@ -25,7 +25,8 @@ WITH r AS (
 ), s AS (
 	SELECT store, code
 	FROM trib.store s
-	WHERE store > @cursor::int8 AND (@store::text IS NULL OR code = @store) AND {STORE_IS_FOUND}
+	WHERE store > 0 AND code > coalesce(@cursor::text, '') AND (@store::text IS NULL OR code = @store)
+		AND {STORE_IS_FOUND}
 		-- OFFSET 0 makes the planner look at one store after the other, until the page is full.
 		AND (@attention::bool IS NOT TRUE OR EXISTS (
 			SELECT
@@ -33,7 +34,7 @@ WITH r AS (
 			WHERE d.store = s.store AND d.state IN ('late', 'incomplete', 'differs')
 			OFFSET 0
 		))
-	ORDER BY store
+	ORDER BY code
 	LIMIT @limit::int4
 )
 SELECT json_build_object(
@@ -49,7 +50,7 @@ SELECT json_build_object(
 		) x
 		WHERE x.days IS NOT NULL
 	),
-	'next', (SELECT max(store)::text FROM s HAVING count(*) = @limit)
+	'next', (SELECT max(code) FROM s HAVING count(*) = @limit)
 )
 FROM r;
 

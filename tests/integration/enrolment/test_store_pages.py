@@ -53,10 +53,11 @@ class StorePages(unittest.TestCase):
 
     def test_a_page_has_at_most_1000_stores_and_the_next_one_continues_it(self):
         for path, field, query in (("stores", "items", {}), ("stores", "items", {"with": "today"}),
-                                   ("today", "stores", {}), ("store-names", "items", {}), ("limits", "items", {})):
+                                   ("today", "stores", {}), ("store-names", "items", {}), ("limits", "items", {}),
+                                   ("days", "items", {"limit": 1000})):
             with self.subTest(path=path, **query):
                 first = self.get(path, **query)
-                second = self.get(path, **query, cursor=first["next"], limit=2)
+                second = self.get(path, **query | {"limit": 2}, cursor=first["next"])
                 last = self.get(path, **query, cursor=LAST)
 
                 self.assertEqual([row["store"] for row in first[field] + second[field]], ALL[:1002])
