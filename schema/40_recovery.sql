@@ -32,24 +32,26 @@ EXCEPTION WHEN insufficient_privilege THEN
 END
 $$;
 
--- Returns the node numbers for `n` new stores, counted by `nth` from 1. They are the first unused ones from the clock's
--- second on (MD19), and have six digits. It locks nothing: only HQ's writer adds stores.
-CREATE OR REPLACE FUNCTION trib.free_nodes(n integer, at timestamptz DEFAULT now())
-RETURNS TABLE (nth bigint, node integer)
-LANGUAGE sql STABLE AS $$
-	WITH used AS (
-		SELECT store FROM trib.store
-		UNION ALL
-		SELECT store FROM trib.removed_store
-	), candidate AS (
-		SELECT step, (100000 + (extract(epoch FROM at)::bigint + step) % 900000)::integer AS store
-		FROM generate_series(0, (SELECT count(*) FROM used) + n) step
-	)
-	SELECT row_number() OVER (ORDER BY step), store
-	FROM candidate c
-	WHERE NOT EXISTS (SELECT FROM used u WHERE u.store = c.store)
-	ORDER BY step
-	LIMIT n
+-- Returns the node number for a new store, which has six digits and follows from its code (MD19). Each code of up to
+-- five digits has a number of its own. Other codes, and those whose number was ever used, get one by a hash. It locks
+-- nothing, because only HQ's writer adds stores. It is volatile so that it sees the earlier rows of the calling INSERT.
+CREATE OR REPLACE FUNCTION trib.node_for(store_code text) RETURNS integer LANGUAGE plpgsql AS $$
+DECLARE
+	node integer;
+	hash text := store_code;
+BEGIN
+	IF store_code ~ '^[0-9]{1,5}$' THEN
+		node := 100000 + ('1' || store_code)::integer;
+	END IF;
+	WHILE node IS NULL
+		OR EXISTS (SELECT FROM trib.store WHERE store = node)
+		OR EXISTS (SELECT FROM trib.removed_store WHERE store = node)
+	LOOP
+		hash := encode(sha256(convert_to(hash, 'UTF8')), 'hex');
+		node := 300000 + ('x' || hash)::bit(28)::integer % 700000;
+	END LOOP;
+	RETURN node;
+END
 $$;
 
 -- Skips decision numbers `times` times, and cancels all unused enrollment codes. After a restore, decisions may have
@@ -171,11 +173,12 @@ BEGIN
 		RETURN;
 	END IF;
 
-	-- A store that never had a host may have been removed, and its code given to this store.
-	DELETE FROM trib.enroll_code
-	WHERE store = (SELECT store FROM trib.store WHERE code = b.code AND store <> b.store);
-
-	DELETE FROM trib.store WHERE code = b.code AND store <> b.store;
+	-- A store that never had a host gives way if it has only this code, or only this number. It may have been
+	-- removed since the backup, or added since the restore.
+	WITH other AS (
+		DELETE FROM trib.store WHERE state = 'new' AND (code = b.code) <> (store = b.store) RETURNING store
+	)
+	DELETE FROM trib.enroll_code WHERE store IN (TABLE other);
 
 	INSERT INTO trib.store AS s (store, code, region, entity, time_zone, cutoff_min, state)
 	VALUES (b.store, b.code, b.region, 'default', trib.chain_zone(), 0, 'enrolled')

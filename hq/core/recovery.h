@@ -75,7 +75,7 @@
  *       confirmation, or a later watermark, HQ skips numbers even if all nodes that it knows have reported.
  *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
  *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too.
- *  MD19 A new store's node number follows the clock, not the books. A restore may have lost each trace of a
+ *  MD19 A new store's node number follows from its code, not a counter. A restore may have lost each trace of a
  *       store that is offline. If another store got its number, its sales could never be booked.
  *  MD20 No watermark confirms a restart after an outage of more than RECOVERY_OUTAGE_MAX_MS. HQ may have been
  *       running meanwhile, out of that node's reach, and then have been put back. */

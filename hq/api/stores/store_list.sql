@@ -18,20 +18,12 @@ ORDER BY l.ordinal
 
 -- name: add_stores(list)
 -- As add_store of enroll_issue.sql, for many stores. It changes no row for a store that has enrolled meanwhile.
-WITH listed AS (
-	SELECT l.*, s.store AS node, s.entity AS old_entity, s.time_zone AS old_zone, s.cutoff_min AS old_cutoff,
-		count(*) FILTER (WHERE s.store IS NULL) OVER (ORDER BY l.ordinal) AS nth_new
-	FROM ROWS FROM (
-		jsonb_to_recordset(@list::jsonb)
-		AS (store text, region int, entity text, time_zone text, cutoff_min int, phone text)
-	) WITH ORDINALITY AS l(code, region, entity, time_zone, cutoff_min, phone, ordinal)
-	LEFT JOIN trib.store s ON s.code = l.code
-)
 INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, phone, state)
-SELECT coalesce(l.node, f.node), l.code, l.region, coalesce(l.entity, l.old_entity, 'default'),
-	coalesce(l.time_zone, l.old_zone, trib.chain_zone()), coalesce(l.cutoff_min, l.old_cutoff, 0), l.phone, 'new'
-FROM listed l
-LEFT JOIN trib.free_nodes(jsonb_array_length(@list::jsonb)) f ON f.nth = l.nth_new
+SELECT coalesce(s.store, trib.node_for(l.store)), l.store, l.region, coalesce(l.entity, s.entity, 'default'),
+	coalesce(l.time_zone, s.time_zone, trib.chain_zone()), coalesce(l.cutoff_min, s.cutoff_min, 0), l.phone, 'new'
+FROM jsonb_to_recordset(@list::jsonb)
+	AS l(store text, region int, entity text, time_zone text, cutoff_min int, phone text)
+LEFT JOIN trib.store s ON s.code = l.store
 ON CONFLICT (code) DO UPDATE
 SET region = excluded.region, entity = excluded.entity, time_zone = excluded.time_zone,
 	cutoff_min = excluded.cutoff_min, phone = coalesce(excluded.phone, t.phone)

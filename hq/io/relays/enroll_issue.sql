@@ -6,9 +6,8 @@
 -- name: add_store(code, region, entity, time_zone, cutoff_min)
 -- Adds a store, or changes a store that is still new. A null parameter means the default, or no change.
 INSERT INTO trib.store AS t (store, code, region, entity, time_zone, cutoff_min, state)
-SELECT node, @code, @region::int, coalesce(@entity, 'default'), coalesce(@time_zone, trib.chain_zone()),
-	coalesce(@cutoff_min::int, 0), 'new'
-FROM trib.free_nodes(1)
+VALUES (trib.node_for(@code), @code, @region::int, coalesce(@entity, 'default'),
+	coalesce(@time_zone, trib.chain_zone()), coalesce(@cutoff_min::int, 0), 'new')
 ON CONFLICT (code) DO UPDATE
 SET region = excluded.region, entity = coalesce(@entity, t.entity), time_zone = coalesce(@time_zone, t.time_zone),
 	cutoff_min = coalesce(@cutoff_min::int, t.cutoff_min)

@@ -7,7 +7,6 @@ from harness import Chain
 from outputs import answer_in
 
 CARD = "6001000100010001"
-# Node numbers are given in the order of enrolment, which may be any.
 FIRST, SECOND = (f"(select store from trib.store where code = '{code}')" for code in
                  ("0101", "0102"))
 

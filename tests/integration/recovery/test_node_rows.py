@@ -1,22 +1,39 @@
 """Which node numbers new stores get (MD19). controls/test_restart.py has the whole case."""
 
+import json
+
 import pytest
 
 from rows_case import RowsCase
 
+SHARED = 514972  # the hash of both S1591 and S1816
+
 
 @pytest.mark.slow
-class FreeNodes(RowsCase):
-    def free(self, n, second):
-        return [node for node, in self.rows("SELECT node FROM trib.free_nodes({}, to_timestamp({})) ORDER BY nth",
-                                            n, second)]
+class NodeNumbers(RowsCase):
+    def add_planned(self, node, code):
+        self.insert("trib.store", store=node, code=code, entity="x", time_zone="UTC", cutoff_min=0, state="new")
 
-    def test_they_follow_the_clock_and_begin_again_at_the_end(self):
-        self.assertEqual(self.free(1, 7), [100007])
-        self.assertEqual(self.free(3, 5000 * 900000 - 2), [999998, 999999, 100000])
+    def test_the_code_alone_decides(self):
+        nodes = {"0": 100010, "101": 101101, "0101": 110101, "99999": 299999, "S1591": SHARED, "S1816": SHARED}
 
-    def test_none_belongs_to_a_present_or_a_removed_store(self):
-        self.insert("trib.store", store=100007, code="D", entity="D", time_zone="UTC", cutoff_min=0, state="new")
-        self.insert("trib.removed_store", store=100009, code="E", reason="")
+        self.assertEqual({code: self.call("trib.node_for", code) for code in nodes}, nodes)
 
-        self.assertEqual(self.free(2, 7), [100008, 100010])
+    def test_no_number_of_a_present_or_a_removed_store_is_used_again(self):
+        self.add_planned(SHARED, "S1591")
+        self.insert("trib.removed_store", store=110101, code="0101", reason="")
+
+        self.assertNotEqual(self.call("trib.node_for", "S1816"), SHARED)
+        self.assertGreaterEqual(self.call("trib.node_for", "0101"), 300000)
+
+    def test_a_recovered_store_is_never_taken_for_another_that_has_no_host_yet(self):
+        keys = dict.fromkeys(("signed", "sign_key", "curve_key", "head", "down_head"), "k" * 32)
+        lost = json.dumps({"store": SHARED, "incarnation": 1, "code": "S1591", **keys})
+        for node, code, entity in ((SHARED, "S1816", "default"), (7, "S1591", "default"), (SHARED, "S1591", "x")):
+            with self.case(node, code):
+                self.add_planned(node, code)
+
+                self.rows("SELECT trib.take_incarnation(json_populate_record(NULL::trib.back, {}))", lost)
+
+                self.assertEqual(self.rows("SELECT store, code, entity FROM trib.store WHERE store > 3"),
+                                 [(SHARED, "S1591", entity)])
