@@ -64,8 +64,7 @@ SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, firs
 	counted_decisions, has_lost_hosts,
 	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac,
 	w.tick,
-	-- A tick in the future shows that the clock cannot measure the outage.
-	(1000 * extract(epoch FROM greatest(pg_postmaster_start_time() - w.at, w.at - now(), '0')))::int8 AS outage_ms
+	(1000 * abs(extract(epoch FROM now() - w.at)))::int8 AS outage_ms -- a clock that went back proves nothing
 FROM trib.chain
 CROSS JOIN trib.watermark w
 

@@ -131,7 +131,7 @@ struct recovery_start { /* what HQ knows of its start; zero: it waits for all re
 	bool is_promoted; /* failover has promoted it */
 	bool has_last_message; /* the database has the down message that HQ last noted as sent */
 	uint64_t tick, seq; /* as in a watermark; of the database as HQ found it */
-	uint64_t outage_ms; /* from that tick to the start of PostgreSQL */
+	uint64_t outage_ms; /* from that tick to HQ's start */
 	enum recovery_evidence evidence;
 	unsigned n_relays; /* that HQ asks */
 	bool is_loss_reported; /* a relay has claimed more of a down log than the books have */

@@ -375,11 +375,12 @@ const struct finding_text finding_texts_chain[] = {
 	  "Switch the offline stores on. If you cannot, and nobody has put back a snapshot, an owner or "
 	  "a user in operations can confirm the restart in the console, under Settings › Diagnostics.",
 	  "请让离线门店开机联网。如果做不到，且没有人回滚过快照，可由负责人或运营人员在管理后台的“设置 › 诊断”中确认只是重启。" },
-	{ "books_long_outage", "According to its database, HQ was off for {outage_ms}",
-	  "按数据库的记录，总部停机了 {outage_ms}",
-	  "If HQ was working during that time, its machine was put back from a snapshot, or its clock is wrong. "
-	  "HQ cannot rule out a snapshot, so it waits for the offline relays and stores.",
-	  "如果总部在这段时间里其实运行过，说明服务器被回滚到了快照，或者时钟有误。总部无法排除回滚的可能，因此等待离线的中继和门店。",
+	{ "books_long_outage",
+	  "There is a gap of {outage_ms} between HQ's start and its last recorded contact with a relay",
+	  "总部本次启动，与记录中最后一次和中继通信，相隔 {outage_ms}",
+	  "HQ was off or disconnected for that long, or its clock has changed, or its machine was put back from a "
+	  "snapshot. HQ cannot rule out the snapshot, so it waits for the offline relays and stores.",
+	  "可能是停机、断网或时钟有变，也可能是服务器被回滚到了快照。总部无法排除回滚的可能，因此等待离线的中继和门店。",
 	  "Bring them online. If you cannot, and nobody has put back a snapshot, an owner or "
 	  "a user in operations can confirm the restart in the console, under Settings › Diagnostics.",
 	  "请让它们开机联网。如果做不到，且没有人回滚过快照，可由负责人或运营人员在管理后台的“设置 › 诊断”中确认只是重启。" },
