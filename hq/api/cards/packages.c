@@ -1,5 +1,6 @@
 /* Admin API: cancels a package. Called by gate.c. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/io/package_json.h"
@@ -78,7 +79,7 @@ void call_cancel_package(struct call *c)
 				    .ctx = c->req };
 
 	memcpy(r.account, call_account(c, "account"), sizeof(r.account));
-	r.terms.lot = call_int(c, "lot");
+	r.terms.lot = strtoll(call_text(c, "lot"), NULL, 10);
 	r.terms.is_by_merchant = call_is(c, "cause", "merchant");
 	r.terms.amount = call_int(c, "expected_amount");
 	r.terms.to = tender_parse(call_text(c, "to"));
