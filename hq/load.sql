@@ -87,6 +87,7 @@ ORDER BY sign_key IS NULL, region, state
 --   down_seq, down_head, down_applied, stored_seq, relayed_seq, rules_version, software, unseen_ms, is_forked,
 --   announced_kinds, quarantined, rules_sent, rules_format, rules_newest, rules_lowest, moved_to, health
 -- All incarnations. `unseen_ms` is -1 if HQ has never seen the incarnation.
+-- The oldest stores come first, because a relay that has reached `max_stores` serves the first of its roster.
 SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state,
 	i.certificate, i.sign_key, coalesce(i.curve_key, ''),
 	i.booked_seq, i.booked_head, i.down_seq, i.down_head, i.down_applied, i.stored_seq, i.relayed_seq,
@@ -98,4 +99,4 @@ SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state,
 FROM trib.incarnation_status i
 JOIN trib.store s USING (store)
 LEFT JOIN (SELECT store, incarnation, count(*) AS n FROM trib.unbooked GROUP BY 1, 2) q USING (store, incarnation)
-ORDER BY 1, 2
+ORDER BY i.store <> 0, s.created_at, i.store, i.incarnation
