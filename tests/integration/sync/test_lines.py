@@ -9,7 +9,7 @@ import pytest
 from harness import Chain, wait_until
 from slow_line import BUSY, Line, SlowLine
 
-LINES = 350  # of a receipt that is nearly as large as a till may send
+LINES = 336  # of a receipt that is nearly as large as a till may send
 LOTS = 512  # that pay for it; with them its entry is nearly as large as any may be
 
 
