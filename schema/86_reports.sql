@@ -923,7 +923,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 		)
 	),
 	groups AS MATERIALIZED (
-		SELECT *, row_number() OVER (ORDER BY key, rank DESC, item) AS n
+		SELECT g.*, row_number() OVER (ORDER BY s.code NULLS FIRST, key, rank DESC, item) AS n
 		FROM (
 			TABLE present
 			UNION ALL
@@ -934,8 +934,9 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 			WHERE r.grouped_by IN ('category', 'sku')
 				AND NOT EXISTS (SELECT FROM present WHERE item = p.item)
 		) g
+		LEFT JOIN trib.store s ON s.store = key AND key > 0 AND r.grouped_by IN ('store', 'cashier', 'staff')
 		WHERE CASE r.grouped_by
-			WHEN 'store' THEN key > 0 AND key IN (SELECT store FROM trib.store WHERE state = 'enrolled')
+			WHEN 'store' THEN s.state = 'enrolled'
 			WHEN 'region' THEN key > 0
 			ELSE true
 		END OR figures @? '$.** ? (@ > 0 || @ < 0)'

@@ -6,7 +6,7 @@ import os
 COUNT = int(os.environ.get("TRIB_LISTED_STORES", "1100"))
 CODES = [f"00{n:05}" for n in range(1, COUNT + 1)]  # they sort before the chain's own stores
 LAST, LAST_NAME = CODES[-1], f"Branch {COUNT}"
-FIRST_NODE, FIRST_REGION, REGION_STORES = 10000, 100, 300
+FIRST_NODE, FIRST_REGION, REGION_STORES = 200000, 100, 300
 
 
 def add_many_stores(chain):

@@ -63,6 +63,11 @@ class StorePages(unittest.TestCase):
                 self.assertEqual([row["store"] for row in first[field] + second[field]], ALL[:1002])
                 self.assertEqual(([row["store"] for row in last[field]], last["next"]), (ALL[-2:], None))
 
+    def test_a_report_lists_stores_by_code_and_not_by_node_number(self):
+        groups = self.get("reports/sales", by="store", limit=3)["groups"]
+
+        self.assertEqual([row["store"] for row in groups], ALL[:3])
+
     def test_totals_include_the_stores_of_later_pages(self):
         today, stores = self.get("today"), self.get("stores", **{"with": "today"})
 
