@@ -76,6 +76,13 @@ class ListCase(EnrolCase):
 
 @pytest.mark.slow
 class Lists(ListCase):
+    def test_two_codes_with_the_same_hash_get_different_node_numbers(self):
+        self.assertEqual(self.chain.sql("SELECT trib.node_for('S1591') = trib.node_for('S1816')"), [["t"]])
+
+        items = self.issue_list(self.write("store,region\nS1591,1\nS1816,1\n"))
+
+        self.assertEqual([item["store"] for item in items], ["S1591", "S1816"])
+
     def test_300_stores_get_300_tokens_with_one_approval(self):
         stores, path = self.new_list(300)
         proposals, began = self.count("proposal"), time.monotonic()
