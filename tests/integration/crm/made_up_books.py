@@ -47,9 +47,10 @@ def statements(members, last_day):
         )
         SELECT store, 1, 'active', '', sha256(int4send(store)), max(last_seq), sha256(''), sha256('')
         FROM trib.journal
-        WHERE store > 5000
+        WHERE store BETWEEN 5001 AND 9999
         GROUP BY store;
 
-        INSERT INTO trib.report_cursor SELECT store, 1, booked_seq FROM trib.incarnation WHERE store > 5000;
+        INSERT INTO trib.report_cursor
+        SELECT store, 1, booked_seq FROM trib.incarnation WHERE store BETWEEN 5001 AND 9999;
 
         ANALYZE trib.account, trib.holding, trib.journal, trib.store, trib.incarnation"""

@@ -113,9 +113,9 @@ class Load(PageCase):
         self.psql("BEGIN;" + made_up_books.statements(MEMBERS, datetime.date.today()) + """;
             INSERT INTO crm.cursor (reader, node, incarnation, seq)
             SELECT reader, store, 1, booked_seq FROM trib.incarnation, unnest('{events, visits}'::text[]) reader
-            WHERE store > 5000;
-            INSERT INTO trib.quota_cursor SELECT * FROM trib.report_cursor WHERE store > 5000;
-            INSERT INTO trib.slot_cursor SELECT * FROM trib.report_cursor WHERE store > 5000;
+            WHERE store BETWEEN 5001 AND 9999;
+            INSERT INTO trib.quota_cursor SELECT * FROM trib.report_cursor WHERE store BETWEEN 5001 AND 9999;
+            INSERT INTO trib.slot_cursor SELECT * FROM trib.report_cursor WHERE store BETWEEN 5001 AND 9999;
             INSERT INTO crm.session (token, recipient, account, last_decision, ends_at)
             SELECT uuid_send(account), uuid_send(account), account, 0, 'infinity' FROM buyer;
             COMMIT""")
@@ -196,7 +196,7 @@ class Load(PageCase):
         print(f"{rate:.0f} entries a second, of which at most {behind} were not booked yet")
         print("most resident memory:", re.search(r"VmHWM:\s*(.*)", memory)[1])
         self.chain.wait_booked()
-        self.assertEqual(self.psql("SELECT count(*) FROM trib.entry WHERE store < 5000 AND kind = 36"),  # sale
+        self.assertEqual(self.psql("SELECT count(*) FROM trib.entry WHERE store > 9999 AND kind = 36"),  # sale
                          [[str(SALES_RATE * SECONDS)]])
         if IS_MEASURED:
             self.assertLessEqual(p99, 0.2)

@@ -79,7 +79,7 @@ class Lists(ListCase):
     def test_two_codes_with_the_same_hash_get_different_node_numbers(self):
         self.assertEqual(self.chain.sql("SELECT trib.node_for('S1591') = trib.node_for('S1816')"), [["t"]])
 
-        items = self.issue_list(self.write("store,region\nS1591,1\nS1816,1\n"))
+        items = self.issue_list(self.write("store,region\nS1591,1\nS1816,1\n"), "--new-form")
 
         self.assertEqual([item["store"] for item in items], ["S1591", "S1816"])
 

@@ -201,8 +201,8 @@ class Troubles(AlertsCase):
 
     def test_six_offline_stores_of_a_region_are_one_finding(self):
         self.begin(east=1, west=2)
-        self.addCleanup(self.chain.sql, "DELETE FROM trib.incarnation WHERE store > 900;"
-                        " DELETE FROM trib.reported_status WHERE store > 900; DELETE FROM trib.store WHERE store > 900")
+        self.addCleanup(self.chain.sql, ";".join(f"DELETE FROM trib.{table} WHERE store BETWEEN 901 AND 906"
+                                                 for table in ("incarnation", "reported_status", "store")))
 
         self.chain.sql("""INSERT INTO trib.store (store, code, region, entity, time_zone, cutoff_min, state)
             SELECT n, n, 1, 'default', 'Asia/Shanghai', 0, 'enrolled' FROM generate_series(901, 906) n;
