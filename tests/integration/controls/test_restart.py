@@ -358,7 +358,7 @@ class Snapshot(ThreeRegions):
         self.assert_spent_once()
 
     @pytest.mark.slow
-    def test_nodes_that_were_cut_off_since_the_snapshot_cannot_confirm_it(self):
+    def test_nodes_that_were_offline_since_the_snapshot_cannot_confirm_it(self):
         """They have the same watermark as after a crash. Only the snapshot's age differs (MD20)."""
         chain = self.chain
         self.card_no, second = self.pooled_card()
