@@ -59,7 +59,7 @@ static bool read_last(void *ctx, const struct position *at, const uint8_t *bytes
 
 static void open_fixture(struct store_fixture *s)
 {
-	const struct agent_identity id = { .node = 107, .incarnation = 1, .store = "0107" };
+	const struct agent_identity id = s->id;
 	struct agent_resume resume = { .business_day = INT32_MIN,
 				       .disk_reserve_bytes = s->disk_reserve_bytes,
 				       .now_ms = s->now_ms,
@@ -82,7 +82,6 @@ static void open_fixture(struct store_fixture *s)
 	agent_init(s->agent, &id, &resume);
 	ev.rules.n = 1;
 	ev.rules.sets = sets;
-	s->id = id;
 	assert_int_equal(fixture_step(s, &ev), 0);
 }
 
@@ -92,6 +91,7 @@ int fixture_setup(void **state)
 
 	assert_true(sodium_init() >= 0);
 	s->agent = calloc(1, sizeof(*s->agent));
+	s->id = (struct agent_identity){ .node = 107, .incarnation = 1, .store = "0107" };
 	s->now_ms = 1000;
 	s->wall_ms = INT64_C(1800000000000);
 	s->utc_offset_min = 480;

@@ -361,6 +361,8 @@ static void the_largest_sale_can_be_undone(void **state)
 	struct agent_command c;
 	static char order[16];
 
+	s->id.node = NODE_MAX; /* its lots have the longest encoding */
+	fixture_restart(s);
 	c = fixture_open(s, "4001");
 	(void)fixture_do(s, &c);
 	for (int i = 0; i <= SALE_MAX_LOTS; i++) {
