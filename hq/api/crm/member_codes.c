@@ -97,7 +97,7 @@ static const uint8_t *store_key(const struct hqd *h, const struct hq_stream *s)
 		bool is_set;
 		uint8_t sign_key[SIGN_KEY_BYTES], key[CODE_TAG_KEY_BYTES];
 	} keys[STORE_KEYS_MAX];
-	struct store_key *k = &keys[(uint32_t)s->node % STORE_KEYS_MAX];
+	struct store_key *k = &keys[s->index % STORE_KEYS_MAX];
 
 	if (!k->is_set || memcmp(k->sign_key, s->sign_key, SIGN_KEY_BYTES) != 0) {
 		memcpy(k->sign_key, s->sign_key, SIGN_KEY_BYTES);
