@@ -338,8 +338,9 @@ const struct finding_text finding_texts_chain[] = {
 	  "中继或门店主机正在交回这些消息。在此之前，这些门店收不到规则和其他门店的余额。",
 	  "Wait. If it stays so, check that these stores and their relay are online.",
 	  "请稍候。如果一直如此，请检查这些门店及其中继是否在线。" },
-	{ "books_asking", "HQ asks the relays whether its books are up to date",
-	  "总部正在向各中继核实账目是否最新",
+	{ "books_asking",
+	  "HQ asks the relays whether its books are up to date; meanwhile a card pays only what its store holds",
+	  "总部正在向各中继核实账目是否最新，余额暂时不能跨店使用",
 	  "PostgreSQL was restarted, perhaps from an old copy. Until enough relays have answered, "
 	  "no value moves between stores, and most commands are refused.",
 	  "PostgreSQL 重新启动过，有可能用的是旧备份。在足够多的中继答复之前，余额不能跨店使用，大部分管理命令也会被拒绝。",

@@ -135,6 +135,22 @@ class Troubles(AlertsCase):
         self.assertEqual(during, {"it": [["db_away"]]})
         self.assertIn("PostgreSQL does not answer: see tribctl doctor\n", self.text("it"))
 
+    def test_a_wait_after_an_outage_is_a_further_message_that_says_how_to_end_it(self):
+        self.begin()
+
+        with self.stopped(self.chain.relay(2)):
+            with self.stopped(self.hq):
+                self.chain.sql("UPDATE trib.watermark SET at = now() - interval '20 minutes'")
+                for verb in ("stop", "start"):
+                    subprocess.run([f"{TOP}/deploy/postgres.sh", verb, self.chain.dir], check=True)
+                self.news(3)
+            wait_until(lambda: "books_long_outage" in self.doctor())
+            (during,), text = self.news(3)["it"], self.text("it")
+
+        self.assertLessEqual({"books_asking", "books_long_outage"}, set(during))
+        self.assertIn("a card pays only what its store holds", text)
+        self.assertIn("can confirm the restart in the console", text)
+
     def sell(self, store, days, from_hours, to_hours):
         """The store has sold from and to so many hours after this time of day, so many days ago."""
         self.chain.sql(f"""INSERT INTO trib.slot_total
