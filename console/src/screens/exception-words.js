@@ -52,6 +52,11 @@ const ADVICE = {
     '请核查该主机被盗之后的流水，并调整受影响的会员卡。',
     'Look at that host’s entries since the theft, and adjust the cards that they concern.',
   ],
+  enrolled_twice: [
+    '总部只接纳后入网的主机，原主机的交易没有入账。请停用原主机并保留它的磁盘，对照小票补录其上的开卡、充值和消费，并告知财务。',
+    'HQ admits only the later host, so the trade of the earlier one is not in the books. Stop using that host, and ' +
+      'keep its disk. Enter its cards, top-ups and sales again from the receipts, and notify finance.',
+  ],
   journal_copied: ['请运维人员确定由哪一台主机继续营业。', 'Ask the sysadmin to decide which host stays in service.'],
   journal_corrected: [
     '数据没有丢失。请运维人员检查主机的磁盘；如果再次出现，请更换主机。',

@@ -301,6 +301,17 @@ class Reasons(unittest.TestCase):
         self.assertEqual(stored - set(names), set())
         self.assertEqual([code for code in names if f'"{code}"' not in sources and f"'{code}'" not in sources], [])
 
+    def test_each_kind_of_exception_has_a_name(self):
+        patterns = ("hq/**/*.c", "hq/**/*.sql", "schema/**/*.sql")
+        sources = "".join(path.read_text("utf-8") for pattern in patterns for path in pathlib.Path(TOP).glob(pattern))
+        names = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["exception"]
+
+        kinds = {*re.findall(r'exception_open\([^;"]*"(\w+)"', sources),
+                 *re.findall(r"INTO trib\.exception \(kind\b[^)]*\)\s+(?:SELECT|VALUES \()\s*'(\w+)'", sources)}
+
+        self.assertLessEqual({"enrolled_twice", "books_restored"}, kinds)
+        self.assertEqual(kinds - set(names), set())
+
     def test_each_kind_of_entry_has_a_name(self):
         kinds = re.findall(r"\tX\(\w+, (\w+)\)", pathlib.Path(TOP, "common/core/ledger/kinds.h").read_text("utf-8"))
         names = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["entry"]
