@@ -24,6 +24,7 @@ CREATE TABLE trib.chain (
 	database_id text,
 	-- A decision's number is part of a lot's id, and must fit into 32 bits. Up to entry 2^30 of HQ's journal, it
 	-- follows that journal's seq. From there on, it grows by one with each decision, and this column counts them.
+	-- It also has the numbers of trib.skip_for_outage().
 	counted_decisions bigint NOT NULL DEFAULT 0
 );
 

@@ -775,10 +775,20 @@ BEGIN
 END
 $$;
 
+-- Skips ten decision numbers for each second since HQ's last tick, for at most a week (MD21).
+CREATE OR REPLACE FUNCTION trib.skip_for_outage() RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.chain
+	SET counted_decisions = counted_decisions + 10 * extract(epoch FROM least(now() - w.at, interval '7 days'))
+	FROM trib.watermark w
+	WHERE w.at < now()
+$$;
+
 -- Records an operator's `books resume`, with the override `allowed` and its reason. It skips decision numbers, and
 -- rule versions below `rules`, because an offline region may know them.
 CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.resumed (override, reason) SELECT allowed, why FROM trib.skip_numbers(1);
+
+	SELECT trib.skip_for_outage();
 
 	UPDATE trib.chain SET override = allowed, first_rules = greatest(first_rules, rules)
 $$;
@@ -786,11 +796,12 @@ $$;
 -- Prepares HQ to continue without the reports of these regions after a plain restart (MD6). Like trib.resume(), it
 -- skips decision numbers, and rule versions below `rules`, but enrollment codes stay valid. It skips only once for each
 -- outage of a region. Otherwise a machine that restarts again and again would use up the decision numbers.
--- It always skips if a snapshot `may_lack_stores` (MD17).
+-- It always skips if a snapshot `may_lack_stores` (MD17), and always skips the numbers for HQ's own outage.
 CREATE OR REPLACE FUNCTION trib.skip_for_regions(regions integer[], rules bigint, may_lack_stores boolean)
 RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
+	PERFORM trib.skip_for_outage();
 	UPDATE trib.region SET is_skipped = true WHERE region = ANY (regions) AND NOT is_skipped;
 	IF FOUND OR may_lack_stores THEN
 		UPDATE trib.chain SET skips = skips + 1, first_rules = greatest(first_rules, rules);

@@ -498,7 +498,8 @@ static struct recovery_step end_asking(struct recovery *m, const struct survey *
 	if (m->override == RECOVERY_OVERRIDE_NONE) {
 		if (!has_all_reports && !is_plain_restart)
 			return step(RECOVERY_WAIT, 0);
-		if (!m->start.has_skipped && (!has_all_reports || recovery_may_lack_stores(m)))
+		if (!m->start.has_skipped &&
+		    (!has_all_reports || recovery_may_lack_stores(m) || is_outage_long(m)))
 			return step(RECOVERY_DO_SKIP_NUMBERS, 0);
 	}
 	m->state = RECOVERY_VERIFIED;

@@ -78,7 +78,9 @@
  *  MD19 A new store's node number follows from its code, not a counter. A restore may have lost each trace of a
  *       store that is offline. If another store got its number, its sales could never be booked.
  *  MD20 No watermark confirms a restart after an outage of more than RECOVERY_OUTAGE_MAX_MS. HQ may have been
- *       running meanwhile, out of that node's reach, and then have been put back. */
+ *       running meanwhile, out of that node's reach, and then have been put back.
+ *  MD21 The longer the outage, the more decision numbers HQ skips; after a long one, even if all nodes have
+ *       reported. A snapshot puts back the count of skips, so a fixed skip could reach the lost numbers again. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

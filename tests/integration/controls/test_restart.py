@@ -417,31 +417,47 @@ class Snapshot(ThreeRegions):
 class StoreNewerThanTheSnapshot(Cards, RestoreCase):
     """No node that HQ knows has a trace of the lost store, and HQ takes the same steps a second time (MD19)."""
 
-    def test_its_sales_are_booked_though_another_store_has_enrolled_meanwhile(self):
-        chain = self.chain = self.enterContext(RestartedChain(stores=1, regions=1, online_wait_ms=3000))
-        first = chain.store("0101")
+    def setUp(self):
+        self.chain = self.enterContext(RestartedChain(stores=1, regions=2, online_wait_ms=3000))
+        self.first = self.chain.store("0101")
+
+    def resume(self):
+        self.chain.tribctl("books", "resume", *REASON)
+        self.chain.wait_books(epoch=1)
+
+    def test_its_sales_and_decisions_are_booked_though_hq_has_made_others_meanwhile(self):
+        chain, found = self.chain, self.booked_card(self.first, 100)
         chain.wait_at_rest()
-        chain.kill(first)
+        chain.kill(self.first)
         chain.save_relay(1)
+        chain.kill(chain.relay(2))
         chain.take_snapshot()
-        chain.tribctl("books", "resume", *REASON)
-        chain.wait_books(epoch=1)
+        self.resume()
         lost = chain.add_store("0102", 1)
+        self.hq("cards/block", card_no=found)
+        self.hq("cards/unblock", card_no=found)
         card = self.booked_card(lost, 5000)
         self.sell(lost, card, 300)
+        self.wait_for(lost)
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.incarnation_status JOIN trib.store USING (store)"
+                                     " WHERE code = '0102' AND down_applied = down_seq"))
         chain.kill(lost)
 
         chain.put_back_snapshot(with_regions=(1,))
-        chain.tribctl("books", "resume", *REASON)
-        chain.wait_books(epoch=1)
-        chain.start(first)
+        self.resume()
+        chain.start(self.first)
         new = chain.add_store("0103", 1)
+        self.hq("cards/block", card_no=found)
+        chain.start(chain.relay(2))
         chain.start(lost)
 
         chain.wait_books()
         self.spend(new, card, 700)
         self.prove("books_restored")
         self.assertEqual(self.of_card(card), 4000)
+        self.assertEqual(chain.sql("SELECT action FROM trib.card_decision ORDER BY no"),
+                         [["block"], ["unblock"], ["block"]])
+        self.assertEqual(self.at_hq("GET", f"accounts/{self.account(found)}")["status"], "blocked")
 
 
 @pytest.mark.slow

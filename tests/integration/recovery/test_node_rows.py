@@ -1,4 +1,4 @@
-"""Which node numbers new stores get (MD19). controls/test_restart.py has the whole case."""
+"""Which numbers new stores (MD19) and decisions (MD21) get. controls/test_restart.py has the whole case."""
 
 import json
 
@@ -37,3 +37,12 @@ class NodeNumbers(RowsCase):
 
                 self.assertEqual(self.rows("SELECT store, code, entity FROM trib.store WHERE store > 3"),
                                  [(SHARED, "S1591", entity)])
+
+    def test_decision_numbers_skip_with_the_length_of_an_outage_but_rule_versions_do_not(self):
+        for ago, numbers in (("-1 day", 0), ("1 minute", 600), ("7 days", 6048000), ("30 years", 6048000)):
+            with self.case(ago):
+                self.rows("UPDATE trib.watermark SET at = now() - {}::interval", ago)
+
+                self.call("trib.skip_for_regions", "{}", 101, False)
+
+                self.assert_row("trib.chain", counted_decisions=numbers, skips=0, first_rules=1)

@@ -296,6 +296,19 @@ static void numbers_are_skipped_for_the_stores_that_a_snapshot_may_lack(void **s
 	}
 }
 
+static void numbers_are_skipped_after_a_long_outage_though_all_nodes_report(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+	recovery.start.outage_ms = RECOVERY_OUTAGE_MAX_MS + 1;
+
+	for (uint32_t i = 0; i < ingest_n_streams(recovery.ingest); i++)
+		report(i, 0);
+
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+	assert_true(recovery.start.has_skipped);
+}
+
 static void no_watermark_is_needed_if_all_nodes_report(void **state)
 {
 	start(*state, RECOVERY_ASKING, 3);
@@ -598,6 +611,7 @@ int main(void)
 		T(a_later_watermark_overrules_a_confirmed_restart),
 		T(a_reported_loss_overrules_a_confirmed_restart),
 		T(numbers_are_skipped_for_the_stores_that_a_snapshot_may_lack),
+		T(numbers_are_skipped_after_a_long_outage_though_all_nodes_report),
 		T(no_watermark_is_needed_if_all_nodes_report),
 		T(a_watermark_with_unknown_decisions_begins_a_recovery),
 		T(a_mere_claim_stops_no_other_store),
