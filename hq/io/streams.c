@@ -196,6 +196,11 @@ struct hq_stream *streams_find_active(const struct hqd *h, const char *code)
 	return s;
 }
 
+bool streams_has_sign_key(const struct hq_stream *s, ProtobufCBinaryData key)
+{
+	return key.len == SIGN_KEY_BYTES && memcmp(s->sign_key, key.data, SIGN_KEY_BYTES) == 0;
+}
+
 int streams_seed(struct hqd *h, int32_t node, uint32_t incarnation, uint8_t ret[HEAD_BYTES])
 {
 	const struct hq_stream *s = streams_find(h, node, incarnation);

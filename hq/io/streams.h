@@ -39,6 +39,9 @@ struct hq_stream *streams_find_active(const struct hqd *h, const char *code);
 /* The first stream that has this key of 32 bytes, for signatures or for CURVE; or NULL. */
 struct hq_stream *streams_find_key(const struct hqd *h, const uint8_t key[32]);
 
+/* Whether `key`, which may have any length, is the key with which the stream's host signs. */
+bool streams_has_sign_key(const struct hq_stream *s, ProtobufCBinaryData key);
+
 /* The first of the region's streams, or NULL. The others follow by `next_of_region`: the stream that
  * came to the region last comes first. */
 struct hq_stream *streams_of_region(const struct hqd *h, int32_t region);

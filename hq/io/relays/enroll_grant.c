@@ -66,6 +66,9 @@ size_t enroll_certificate_pack(const struct hqd *h, const struct enroll_subject 
 		c.prev_incarnation = before->incarnation;
 		c.prev_seq = end->seq;
 		c.prev_head = (ProtobufCBinaryData){ HEAD_BYTES, (uint8_t *)(uintptr_t)end->head };
+		c.has_prev_sign_key = true;
+		c.prev_sign_key = (ProtobufCBinaryData){ SIGN_KEY_BYTES,
+							 (uint8_t *)(uintptr_t)before->sign_key };
 	}
 	c.has_branch_of = s->branch_of != 0;
 	c.branch_of = s->branch_of;

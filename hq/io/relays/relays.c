@@ -177,6 +177,8 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 	r->n_unpresented -= r->n_unpresented > 0;
 	h->up->on_relay_report();
 	s = streams_find(h, c->node, c->incarnation);
+	if (s != NULL && !streams_has_sign_key(s, c->sign_key))
+		s = NULL; /* a restore has lost that host, and its store was enrolled again */
 	if (s == NULL && h->up->certificate_shown(m->certificate)) {
 		r->report_state = HQ_KNOWS_MORE;
 		return;

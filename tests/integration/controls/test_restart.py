@@ -459,6 +459,35 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
                          [["block"], ["unblock"], ["block"]])
         self.assertEqual(self.at_hq("GET", f"accounts/{self.account(found)}")["status"], "blocked")
 
+    def test_its_hosts_do_not_disturb_a_host_that_has_enrolled_with_the_same_code(self):
+        """That host has the same node number, and is incarnation 1 too. The lost relay presents 1 and 2."""
+        chain = self.chain
+        chain.wait_at_rest()
+        chain.take_snapshot()
+        chain.wait_books(epoch=1)
+        chain.cut(chain.relay(1), "reset")
+        lost = chain.add_store("0102", 2)
+        for _ in range(3):  # its journal is longer than that of the new host will be
+            self.card(lost, 100)
+        chain.kill(chain.replace("0102"))
+        chain.kill(chain.store("0102"))
+        chain.forget(chain.store("0102"))
+        chain.cut(chain.relay(2), "reset")
+
+        chain.put_back_snapshot()
+        self.resume()
+        chain.heal(chain.relay(1))
+        chain.wait_healed(chain.relay(1))
+        new = chain._create_host("store-again", "0102", 1, chain._issue_code("0102", 1))
+        chain.heal(chain.relay(2))
+
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'enrolled_twice'"))
+        chain.wait_books()
+        self.spend(new, self.booked_card(self.first, 500), 200)
+        self.wait_for(new)
+        self.prove("books_restored", "enrolled_twice")
+        self.assertEqual([x["state"] for x in chain.tribctl("store", "incarnations", "0102")], ["active"])
+
 
 @pytest.mark.slow
 class StoredCommands(Cards, RestoreCase):
