@@ -204,7 +204,10 @@ static void check_awaited(const struct hqd *h, json_t *f)
 	};
 	const struct recovery *m = h->recovery;
 	unsigned n_awaited = relays_count_awaited(h);
-	const char *obstacle = obstacles[recovery_find_obstacle(m, n_awaited)];
+	enum recovery_obstacle why = recovery_find_obstacle(m, n_awaited);
+	/* In the first seconds of each start, few relays have reported. Nobody should override that wait. */
+	const char *obstacle =
+		why == RECOVERY_OBSTACLE_FEW_RELAYS && m->is_gathering ? NULL : obstacles[why];
 
 	if (m->state == RECOVERY_ASKING && (n_awaited > 0 || recovery_needs_hosts(m)) &&
 	    obstacle != NULL)
