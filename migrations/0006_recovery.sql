@@ -101,7 +101,8 @@ CREATE TABLE trib.debt_sent (
 CREATE TABLE trib.watermark (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),
 	tick bigint NOT NULL DEFAULT 0,
-	at timestamptz NOT NULL DEFAULT now() -- when HQ wrote the tick (MD20)
+	at timestamptz NOT NULL DEFAULT now(), -- when HQ wrote the tick (MD20)
+	skipped bigint NOT NULL DEFAULT 0 -- the decision numbers that HQ has skipped for the time since then (MD21)
 );
 INSERT INTO trib.watermark DEFAULT VALUES;
 

@@ -775,12 +775,16 @@ BEGIN
 END
 $$;
 
--- Skips ten decision numbers for each second since HQ's last tick, for at most a week (MD21).
+-- Skips ten decision numbers for each second since HQ's last tick, for at most a week (MD21). It counts no second
+-- twice.
 CREATE OR REPLACE FUNCTION trib.skip_for_outage() RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.chain
-	SET counted_decisions = counted_decisions + 10 * extract(epoch FROM least(now() - w.at, interval '7 days'))
-	FROM trib.watermark w
-	WHERE w.at < now()
+	WITH due AS (
+		SELECT (10 * extract(epoch FROM least(now() - at, interval '7 days')))::bigint - skipped AS n
+		FROM trib.watermark
+	), noted AS (
+		UPDATE trib.watermark SET skipped = skipped + n FROM due WHERE n > 0
+	)
+	UPDATE trib.chain SET counted_decisions = counted_decisions + n FROM due WHERE n > 0
 $$;
 
 -- Records an operator's `books resume`, with the override `allowed` and its reason. It skips decision numbers, and

@@ -147,12 +147,6 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		l->is_unreported = false;
 }
 
-/* MD20 */
-static bool is_outage_long(const struct recovery *m)
-{
-	return m->start.outage_ms > RECOVERY_OUTAGE_MAX_MS;
-}
-
 bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *w, uint32_t epoch)
 {
 	struct recovery_start *s = &m->start;
@@ -169,7 +163,7 @@ bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *
 		return false; /* the node had lost its link, so it knows nothing of what followed */
 	if (has_decisions || w->tick > s->tick)
 		s->evidence = RECOVERY_EVIDENCE_LATER;
-	else if (s->evidence < RECOVERY_EVIDENCE_CURRENT && !is_outage_long(m))
+	else if (s->evidence < RECOVERY_EVIDENCE_CURRENT && !recovery_is_outage_long(m))
 		s->evidence = RECOVERY_EVIDENCE_CURRENT;
 	return false;
 }
@@ -469,7 +463,8 @@ enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned
 		return RECOVERY_OBSTACLE_FEW_RELAYS;
 	if (m->start.evidence != RECOVERY_EVIDENCE_NONE)
 		return RECOVERY_OBSTACLE_NONE;
-	return is_outage_long(m) ? RECOVERY_OBSTACLE_LONG_OUTAGE : RECOVERY_OBSTACLE_NO_WATERMARK;
+	return recovery_is_outage_long(m) ? RECOVERY_OBSTACLE_LONG_OUTAGE :
+					    RECOVERY_OBSTACLE_NO_WATERMARK;
 }
 
 bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited)
@@ -499,7 +494,7 @@ static struct recovery_step end_asking(struct recovery *m, const struct survey *
 		if (!has_all_reports && !is_plain_restart)
 			return step(RECOVERY_WAIT, 0);
 		if (!m->start.has_skipped &&
-		    (!has_all_reports || recovery_may_lack_stores(m) || is_outage_long(m)))
+		    (!has_all_reports || recovery_may_lack_stores(m) || recovery_is_outage_long(m)))
 			return step(RECOVERY_DO_SKIP_NUMBERS, 0);
 	}
 	m->state = RECOVERY_VERIFIED;

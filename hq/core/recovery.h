@@ -290,6 +290,12 @@ static inline bool recovery_may_lack_stores(const struct recovery *m)
 					     m->start.evidence == RECOVERY_EVIDENCE_LATER);
 }
 
+/* MD20 */
+static inline bool recovery_is_outage_long(const struct recovery *m)
+{
+	return m->start.outage_ms > RECOVERY_OUTAGE_MAX_MS;
+}
+
 /* MD11 */
 static inline bool recovery_may_move_store(const struct recovery *m, bool is_relay_awaited)
 {

@@ -190,6 +190,10 @@ static bool is_unsaved(void)
 static int fill_skip(struct down_op *op)
 {
 	const struct hqd *h = recovery_job.h;
+	bool may_lack_stores = recovery_may_lack_stores(h->recovery),
+	     is_long = recovery_is_outage_long(h->recovery);
+	/* All nodes have reported then. A machine that is off each night must not skip rule versions daily. */
+	unsigned n_rules = is_long && !may_lack_stores ? 0 : RECOVERY_SKIPPED_RULES;
 	struct sqltext regions = { 0 }, first_rules = { 0 };
 
 	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
@@ -197,14 +201,13 @@ static int fill_skip(struct down_op *op)
 			sqltext_item_int(&regions, r->region);
 	}
 	sqltext_array_end(&regions);
-	sqltext_addf(&first_rules, "%llu",
-		     (unsigned long long)rules_next_version(h) + RECOVERY_SKIPPED_RULES);
+	sqltext_addf(&first_rules, "%llu", (unsigned long long)rules_next_version(h) + n_rules);
 	down_op_statement(
 		op, &(struct book_statement){
 			    .sql = "SELECT trib.skip_for_regions($1::int4[], $2::int8, $3::bool)",
 			    .n_params = 3,
 			    .values = { regions.data, first_rules.data,
-					recovery_may_lack_stores(h->recovery) ? "t" : "f" },
+					may_lack_stores || is_long ? "t" : "f" },
 			    .want_rows = 1 });
 	sqltext_finish(&regions);
 	sqltext_finish(&first_rules);

@@ -195,6 +195,19 @@ class PlainRestart(ThreeRegions):
         chain.reboot_hq()
         self.spend(self.a, card, 700)
 
+    def test_after_a_night_hq_continues_when_all_have_reported_and_skips_no_rule_version(self):
+        chain, card = self.chain, self.card(self.a, 1000)
+        chain.wait_at_rest()
+        rules = chain.health(self.a)["rules_version"]
+
+        chain.stop_hq_since("10 hours")
+        chain.reboot_hq()
+
+        self.spend(self.b, card, 300)
+        self.assertEqual(chain.publish_rules(f"{TOP}/deploy/examples/rules/base.json"), rules + 1)
+        self.assertEqual(chain.sql("SELECT skips, counted_decisions / 36000 FROM trib.chain"), [["1", "10"]])
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.watermark WHERE skipped = 0"))
+
     def test_a_user_can_confirm_the_restart_but_a_replaced_relay_cannot(self):
         chain, card = self.chain, self.card(self.a, 1000)
         chain.replace_relay(2)  # the old one keeps running

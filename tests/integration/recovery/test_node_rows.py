@@ -43,6 +43,7 @@ class NodeNumbers(RowsCase):
             with self.case(ago):
                 self.rows("UPDATE trib.watermark SET at = now() - {}::interval", ago)
 
-                self.call("trib.skip_for_regions", "{}", 101, False)
+                for _ in range(2):
+                    self.call("trib.skip_for_regions", "{}", 101, False)
 
                 self.assert_row("trib.chain", counted_decisions=numbers, skips=0, first_rules=1)
