@@ -33,14 +33,15 @@ END
 $$;
 
 -- Returns the node number for a new store, which has six digits and follows from its code (MD19). Each code of up to
--- five digits has a number of its own. Other codes, and those whose number was ever used, get one by a hash. It locks
+-- five digits has a number of its own. Other codes, and those whose number was ever used, get one by a hash. So do all
+-- codes once HQ has skipped decision numbers, because a restore may have lost a store with this very code. It locks
 -- nothing, because only HQ's writer adds stores. It is volatile so that it sees the earlier rows of the calling INSERT.
 CREATE OR REPLACE FUNCTION trib.node_for(store_code text) RETURNS integer LANGUAGE plpgsql AS $$
 DECLARE
 	node integer;
-	hash text := store_code;
+	hash text := concat_ws(' ', store_code, (SELECT nullif(skips + counted_decisions, 0) FROM trib.chain));
 BEGIN
-	IF store_code ~ '^[0-9]{1,5}$' THEN
+	IF hash ~ '^[0-9]{1,5}$' THEN
 		node := 100000 + ('1' || store_code)::integer;
 	END IF;
 	WHILE node IS NULL

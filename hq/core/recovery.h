@@ -76,7 +76,8 @@
  *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
  *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too.
  *  MD19 A new store's node number follows from its code, not a counter. A restore may have lost each trace of a
- *       store that is offline. If another store got its number, its sales could never be booked.
+ *       store that is offline. If another store got its number, its sales could never be booked. Once HQ has
+ *       skipped numbers, these count too, so that a lost store's code does not lead to its number again.
  *  MD20 No watermark confirms a restart after an outage of more than RECOVERY_OUTAGE_MAX_MS. HQ may have been
  *       running meanwhile, out of that node's reach, and then have been put back.
  *  MD21 The longer the outage, the more decision numbers HQ skips; after a long one, even if all nodes have

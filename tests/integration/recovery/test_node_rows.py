@@ -26,6 +26,14 @@ class NodeNumbers(RowsCase):
         self.assertNotEqual(self.call("trib.node_for", "S1816"), SHARED)
         self.assertGreaterEqual(self.call("trib.node_for", "0101"), 300000)
 
+    def test_after_each_skip_a_code_gets_another_number(self):
+        nodes = {self.call("trib.node_for", "0101")}
+        for column in ("skips", "counted_decisions"):
+            self.rows(f"UPDATE trib.chain SET {column} = 1")
+            nodes.add(self.call("trib.node_for", "0101"))
+
+        self.assertEqual(len(nodes), 3)
+
     def test_a_recovered_store_is_never_taken_for_another_that_has_no_host_yet(self):
         keys = dict.fromkeys(("signed", "sign_key", "curve_key", "head", "down_head"), "k" * 32)
         lost = json.dumps({"store": SHARED, "incarnation": 1, "code": "S1591", **keys})
