@@ -374,8 +374,9 @@ class Members(Following, IncarnationsCase):
         self.chain.sql("CREATE ROLE north LOGIN IN ROLE tributary_report; GRANT USAGE ON SCHEMA crm TO north;"
                        " INSERT INTO trib.region_role VALUES ('north', 1)")
         account = f"'{self.chain.sql('SELECT account FROM crm.member')[0][0]}'::uuid"
+        (nodes,), = self.chain.sql("SELECT string_agg(store::text, ', ') FROM trib.store")
         query = "SELECT " + ", ".join(f"(SELECT count(*) > 0 FROM book.{call})" for call in (
-            "journal_heads()", "entries(ARRAY(SELECT (n, 1, 1, 99)::crm.range FROM generate_series(0, 9) n), true)",
+            "journal_heads()", f"entries(ARRAY(SELECT (n, 1, 1, 99)::crm.range FROM unnest(ARRAY[{nodes}]) n), true)",
             "next_accounts(NULL, 9)", f"member_figures(ARRAY[book.remaining_account({account}), {account}])"))
 
         seen = [self.chain.sql(f"SET SESSION AUTHORIZATION {login}; {query}") for login in ("crm_login", "north")]
