@@ -304,6 +304,7 @@ const FORMATS = {
   with_member: yesOrNo,
   with_pin: yesOrNo,
   blocked_at: time,
+  enrolled_at: time,
   saved_at: time,
   last_call_at: time,
   offline_since: time,

@@ -12,3 +12,13 @@ INSERT INTO trib.exception (kind, store, evidence)
 SELECT 'parser_killed', 0, facts
 FROM jsonb_build_object('user', @who::text, 'parsed_file', @file::text) facts
 WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'parser_killed' AND state = 'open' AND evidence = facts)
+
+-- name: report_enrolled_twice(store, incarnation, issued_ms)
+-- Opens the exception `enrolled_twice` once for each lost host. Its relay presents it again with each new link, and a
+-- user who saw the exception again might enter its trade twice.
+INSERT INTO trib.exception (kind, store, evidence)
+SELECT 'enrolled_twice', @store::int4, facts
+FROM jsonb_build_object(
+	'incarnation', @incarnation::int4, 'enrolled_at', trib.rfc3339(to_timestamp(@issued_ms::int8 / 1000))
+) facts
+WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'enrolled_twice' AND store = @store AND evidence = facts)

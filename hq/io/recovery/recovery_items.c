@@ -1,14 +1,19 @@
 /* Turns the certificates and messages that recovery got back into rows of the type trib.back. We
  * have signed them all, so one that cannot be unpacked means that memory has run out. Called by
  * recovery_take.c. */
+#include <inttypes.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "common/io/config/config.h"
 #include "common/io/staff.h"
 #include "common/io/xalloc.h"
 #include "hq/io/recovery/recovery_private.h"
+#include "hq/io/db/exception.h"
+#include "hq/io/db/exception.sql.h"
 #include "hq/io/db/sqljson.h"
+#include "hq/io/streams.h"
 
 /* Add an item about an incarnation. Takes its other fields. */
 static void add(json_t *items, const char *what, int32_t node, uint32_t incarnation, json_t *fields)
@@ -73,6 +78,35 @@ void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnati
 		    json_pack("{s:i}", "seq", 0));
 }
 
+/* Another host that has enrolled in place of the certificate's, or of its predecessor; NULL: there is none. */
+static const struct hq_stream *find_rival(const struct hqd *h, const Trib__V1__Certificate *c)
+{
+	const struct hq_stream *same = streams_find(h, c->node, c->incarnation),
+			       *before = streams_find(h, c->node, c->incarnation - 1);
+
+	if (same != NULL)
+		return streams_has_sign_key(same, c->sign_key) ? NULL : same;
+	if (before != NULL)
+		return streams_has_sign_key(before, c->prev_sign_key) ? NULL : before;
+	return h->by_node[c->node] == NULL ? streams_find_newest(h, c->store) : NULL;
+}
+
+bool recovery_job_report_rival(const Trib__V1__Certificate *c)
+{
+	const struct hq_stream *rival = find_rival(recovery_job.h, c);
+	char numbers[3][24];
+	const char *values[] = { numbers[0], numbers[1], numbers[2] };
+
+	if (rival == NULL)
+		return false;
+	snprintf(numbers[0], sizeof(numbers[0]), "%" PRId32, rival->node);
+	snprintf(numbers[1], sizeof(numbers[1]), "%" PRIu32, c->incarnation);
+	snprintf(numbers[2], sizeof(numbers[2]), "%" PRId64, c->issued_ms);
+	db_query(recovery_job.h->db, report_enrolled_twice_sql, 3, values, exception_on_written,
+		 NULL);
+	return true;
+}
+
 static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 {
 	Trib__V1__Signed *m =
@@ -80,14 +114,16 @@ static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 	Trib__V1__Certificate *c =
 		xcheck(trib__v1__certificate__unpack(NULL, m->payload.len, m->payload.data));
 
-	recovery_job_add_certificate(items, m, c);
-	if (n->is_revoked)
-		recovery_job_add_revocation(items, c->node, c->incarnation, n);
-	else
-		add_fence(items, c->node, c->incarnation, n->seq);
-	if (n->has_successor_store)
-		add(items, "closed", c->node, c->incarnation,
-		    json_pack("{s:i}", "successor_store", n->successor_store));
+	if (!recovery_job_report_rival(c)) {
+		recovery_job_add_certificate(items, m, c);
+		if (n->is_revoked)
+			recovery_job_add_revocation(items, c->node, c->incarnation, n);
+		else
+			add_fence(items, c->node, c->incarnation, n->seq);
+		if (n->has_successor_store)
+			add(items, "closed", c->node, c->incarnation,
+			    json_pack("{s:i}", "successor_store", n->successor_store));
+	}
 	trib__v1__certificate__free_unpacked(c, NULL);
 	trib__v1__signed__free_unpacked(m, NULL);
 }

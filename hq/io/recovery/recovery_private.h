@@ -59,6 +59,10 @@ extern const struct recovery_job_task recovery_job_take, recovery_job_redo, reco
 void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *certificate,
 				  const Trib__V1__Certificate *c);
 
+/* Returns true, and opens `enrolled_twice`, if another host has enrolled in place of this store's certificate, or of
+ * its predecessor. Nothing that is said of the certificate's incarnation must then be applied. */
+bool recovery_job_report_rival(const Trib__V1__Certificate *c);
+
 /* `at` may be NULL: then only those entries of the incarnation count that are already booked. */
 void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnation,
 				 const Trib__V1__FenceNote *at);

@@ -10,7 +10,6 @@
 #include "common/io/sign.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/exception.h"
 #include "hq/io/finance/periods.h"
 #include "hq/io/recovery/recovery_private.h"
 #include "hq/io/relays/relays.h"
@@ -45,28 +44,14 @@ static bool is_ours(const Trib__V1__Signed *m, const char *domain)
 
 /* ---- certificates ---- */
 
-/* Another host that has enrolled in place of the certificate's, or of its predecessor; NULL: there is none. */
-static const struct hq_stream *find_rival(const struct hqd *h, const Trib__V1__Certificate *c)
-{
-	const struct hq_stream *same = streams_find(h, c->node, c->incarnation),
-			       *before = streams_find(h, c->node, c->incarnation - 1);
-
-	if (same != NULL)
-		return streams_has_sign_key(same, c->sign_key) ? NULL : same;
-	if (before != NULL)
-		return streams_has_sign_key(before, c->prev_sign_key) ? NULL : before;
-	return h->by_node[c->node] == NULL ? streams_find_newest(h, c->store) : NULL;
-}
-
 /* Whether the incarnation is unknown, and can be added: incarnations have no gaps, and a code names
  * one store. */
 static bool is_next_incarnation(struct hqd *h, const Trib__V1__Certificate *c)
 {
-	const struct hq_stream *last = h->by_node[c->node], *rival = find_rival(h, c);
+	const struct hq_stream *last = h->by_node[c->node];
 
-	if (rival != NULL)
-		exception_open(h, "enrolled_twice", rival->node, "{}");
-	return rival == NULL && c->incarnation == (last != NULL ? last->incarnation : 0) + 1;
+	return !recovery_job_report_rival(c) &&
+	       c->incarnation == (last != NULL ? last->incarnation : 0) + 1;
 }
 
 bool recovery_job_on_certificate(const Trib__V1__Signed *m)

@@ -21,6 +21,7 @@ from incarnations_case import REASON
 from restore_case import BackedUpChain, RestoreCase, restart_all_but
 
 NUMBERS = "SELECT skips, first_rules FROM trib.chain"
+NODE_OF_0202 = "SELECT store FROM trib.store WHERE code = '0202'"
 STORED = "SELECT 1 FROM trib.stored_revocation UNION ALL SELECT 1 FROM trib.card_due"
 
 
@@ -438,6 +439,10 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         self.chain.tribctl("books", "resume", *REASON)
         self.chain.wait_books(epoch=1)
 
+    def wait_applied(self, code):
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.incarnation_status JOIN trib.store USING (store)"
+                                          f" WHERE code = '{code}' AND down_applied = down_seq"))
+
     def test_its_sales_and_decisions_are_booked_though_hq_has_made_others_meanwhile(self):
         chain, found = self.chain, self.booked_card(self.first, 100)
         chain.wait_at_rest()
@@ -452,8 +457,7 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         card = self.booked_card(lost, 5000)
         self.sell(lost, card, 300)
         self.wait_for(lost)
-        wait_until(lambda: chain.sql("SELECT 1 FROM trib.incarnation_status JOIN trib.store USING (store)"
-                                     " WHERE code = '0102' AND down_applied = down_seq"))
+        self.wait_applied("0102")
         chain.kill(lost)
 
         chain.put_back_snapshot(with_regions=(1,))
@@ -472,34 +476,52 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
                          [["block"], ["unblock"], ["block"]])
         self.assertEqual(self.at_hq("GET", f"accounts/{self.account(found)}")["status"], "blocked")
 
-    def test_its_hosts_do_not_disturb_a_host_that_has_enrolled_with_the_same_code(self):
-        """That host has the same node number, and is incarnation 1 too. The lost relay presents 1 and 2."""
+    def enrol_lost_store_again(self, has_same_number):
+        """The lost relay presents the store's incarnations 1 and 2, and its neighbour's log has a note of the fence."""
         chain = self.chain
+        neighbour = chain.add_store("0201", 2)
         chain.wait_at_rest()
         chain.take_snapshot()
         chain.wait_books(epoch=1)
         chain.cut(chain.relay(1), "reset")
-        lost = chain.add_store("0102", 2)
+        lost = chain.add_store("0202", 2)
         for _ in range(3):  # its journal is longer than that of the new host will be
             self.card(lost, 100)
-        chain.kill(chain.replace("0102"))
-        chain.kill(chain.store("0102"))
-        chain.forget(chain.store("0102"))
+        chain.kill(chain.replace("0202"))
+        chain.kill(chain.store("0202"))
+        chain.forget(chain.store("0202"))
+        self.wait_applied("0201")
         chain.cut(chain.relay(2), "reset")
+        (node,), = chain.sql(NODE_OF_0202)
 
         chain.put_back_snapshot()
         self.resume()
+        if has_same_number:  # as if nothing had shown the snapshot
+            chain.sql("INSERT INTO trib.store (store, code, region, entity, time_zone, cutoff_min, state)"
+                      f" VALUES ({node}, '0202', 1, 'default', 'Asia/Shanghai', 0, 'new')")
         chain.heal(chain.relay(1))
         chain.wait_healed(chain.relay(1))
-        new = chain._create_host("store-again", "0102", 1, chain._issue_code("0102", 1))
+        new = chain._create_host("store-again", "0202", 1, chain._issue_code("0202", 1))
         chain.heal(chain.relay(2))
 
-        wait_until(lambda: chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'enrolled_twice'"))
         chain.wait_books()
-        self.spend(new, self.booked_card(self.first, 500), 200)
+        self.spend(new, self.booked_card(neighbour, 500), 200)
         self.wait_for(new)
-        self.prove("books_restored", "enrolled_twice")
-        self.assertEqual([x["state"] for x in chain.tribctl("store", "incarnations", "0102")], ["active"])
+        self.prove("books_restored", "enrolled_twice", "enrolled_twice")
+        self.assertEqual([x["state"] for x in chain.tribctl("store", "incarnations", "0202")], ["active"])
+        self.assertEqual(chain.sql(NODE_OF_0202) == [[node]], has_same_number)
+
+    def test_a_host_that_enrols_with_its_code_gets_another_number_and_each_lost_host_is_reported_once(self):
+        self.enrol_lost_store_again(has_same_number=False)
+        self.chain.sql("UPDATE trib.exception SET state = 'closed'")
+
+        self.chain.restart(self.chain.relay(2))
+
+        self.spend(self.chain.store("0201"), self.booked_card(self.first, 500), 200)
+        self.prove()
+
+    def test_its_hosts_do_not_disturb_a_new_host_with_the_same_number(self):
+        self.enrol_lost_store_again(has_same_number=True)
 
 
 @pytest.mark.slow
