@@ -336,7 +336,7 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .down_extended = relays_down_extended,
 				       .want_came = hq_wants_on_message,
 				       .streams_grew = hq_wants_grow,
-				       .stream_presented = hq_wants_forgive };
+				       .stream_linked = hq_wants_forgive };
 
 /* ---- stop ---- */
 

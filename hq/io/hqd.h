@@ -324,8 +324,8 @@ struct hq_up {
 	/* The tables of streams have grown to hqd.cap_streams. */
 	void (*streams_grew)(const struct hqd *h);
 
-	/* The relay has presented the stream, on a new link or once more. */
-	void (*stream_presented)(const struct hq_stream *s);
+	/* The relay has presented the stream, on a new link or once more; or the store was offline, and has linked. */
+	void (*stream_linked)(const struct hq_stream *s);
 };
 
 struct hqd {

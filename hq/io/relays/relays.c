@@ -149,7 +149,7 @@ void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq)
 	s->is_presented = true;
 	s->presented_seq = down_seq;
 	s->down_skip_seq = 0;
-	h->up->stream_presented(s);
+	h->up->stream_linked(s);
 	sync_out_close(&s->down);
 	s->is_restored = sync_out_open(&s->down, down_seq) < 0;
 	if (s->is_restored) {
@@ -213,6 +213,8 @@ static void on_ack(struct hqd *h, struct hq_region *r, const Trib__V1__Ack *m)
 		return;
 	if (m->stage == TRIB__V1__STAGE__RELAYED)
 		(void)sync_out_ack(&s->down, m->seq);
+	if (m->stage == TRIB__V1__STAGE__APPLIED && !streams_is_reachable(h, s))
+		h->up->stream_linked(s);
 	if (m->stage == TRIB__V1__STAGE__APPLIED)
 		s->linked_ms = hq_mono_ms(); /* relays also send this when a store links */
 	if (m->stage == TRIB__V1__STAGE__APPLIED && m->seq > s->down_applied &&

@@ -25,8 +25,7 @@ void hq_wants_grow(const struct hqd *h);
 /* See hq_up.want_came. */
 void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct arena *a);
 
-/* Call this when the relay has presented the stream, on a new link or once more. The recalls that
- * the store has not answered then no longer count against it. */
+/* As hq_up.stream_linked. The recalls that the store has not answered then no longer count against it. */
 void hq_wants_forgive(const struct hq_stream *s);
 
 /* The group is in the books: go on with the wants that wait for its entries. */

@@ -156,6 +156,37 @@ class PatienceAtTheStart(PatienceCase):
                                                                                 store.code)], [])
 
 
+@pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts answer recalls by hand")
+class PatienceInAnOutage(PatienceCase):
+    def test_a_store_that_went_offline_with_open_recalls_is_asked_again_as_soon_as_it_links(self):
+        card = "60010002"
+        self.a.open(card)
+        lot = self.a.top_up(card, 5000)
+        self.a.sync()
+        clock = Clock(self.chain.dir)
+        with clock:
+            self.restart_hq()
+        for amount in (100, 101):
+            want = self.b.want(card, amount, ttl=5000)
+            self.a.next_message("recall", lambda r, amount=amount: r.amount == amount)
+            clock.move(5)
+            self.assertEqual(self.b.verdict(want).code, SHORT)
+        for _ in range(5):
+            clock.move(15)
+            self.relay.heartbeat(self.b.health())
+            self.b.verdict(self.b.want(card))
+
+        self.a.report_applied()
+        want = self.b.want(card, 1000)
+
+        recall = self.a.next_message("recall", lambda r: r.amount == 1000)
+        self.a.give_back(card, lot, 1000, recall_seq=recall.seq)
+        self.a.sync()
+        self.b.granted(want)
+        self.assertFalse(self.is_logged("recalls_ignored"))
+
+
 @pytest.mark.extended
 @pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Patience(PatienceCase):

@@ -119,6 +119,8 @@ static void on_home_message(struct hq *h, const struct message *m)
 {
 	struct hq_link *l = &h->links[m->stream];
 
+	if (m->kind == MESSAGE_ACK && m->streams != 0 && !hq_is_reachable(h, m->stream))
+		wants_forgive(h->wants, m->stream);
 	if (m->kind == MESSAGE_ACK && m->streams != 0)
 		l->linked_ms = h->w->now_ms;
 	/* A real down log begins with the store's settings, whose ack would have come before. */
