@@ -56,7 +56,8 @@ static struct hq_former_relay *note_former(struct hq_stream *s, struct hq_region
 	return g;
 }
 
-/* A down log can fork only if HQ has been restored, or has continued without a relay's report. */
+/* A down log can fork only if HQ has been restored, or has continued without a relay's report. A long outage counts
+ * too, because it may hide a snapshot (MD21). */
 static bool may_have_forked(void)
 {
 	return relays.h->hq_epoch > 1 || relays.h->n_skips > 0;
