@@ -687,7 +687,8 @@ LANGUAGE sql STABLE AS $$
 			coalesce((SELECT k.card FROM trib.taken k WHERE k.old_key = r.key LIMIT 1), r.card) AS card
 		FROM jsonb_to_recordset(rows)
 			AS r(n integer, card uuid, key uuid, code text, phone bytea, account_type text)
-		LEFT JOIN trib.store s USING (code)
+		-- Only a certificate brings a store back after a restore, and its lots need their issuer.
+		LEFT JOIN trib.store s ON s.code = r.code AND s.state <> 'new'
 		OFFSET 0
 	) x
 	LEFT JOIN trib.taken t ON t.card = x.card

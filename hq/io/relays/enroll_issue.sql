@@ -12,7 +12,7 @@ ON CONFLICT (code) DO UPDATE
 SET region = excluded.region, entity = coalesce(@entity, t.entity), time_zone = coalesce(@time_zone, t.time_zone),
 	cutoff_min = coalesce(@cutoff_min::int, t.cutoff_min)
 WHERE t.state = 'new' AND (
-	-- An import may post for a store before its host enrols. From then on, its legal entity cannot change.
+	-- A store's legal entity cannot change once it has postings.
 	coalesce(@entity, t.entity) = t.entity
 	OR NOT EXISTS (SELECT FROM trib.posting p WHERE p.store = 0 AND p.party1 = t.store)
 )

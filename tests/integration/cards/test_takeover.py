@@ -53,6 +53,11 @@ class Money(CardsCase):
         self.prove("paid_in_after_back")
         self.assert_noticed("taken", "back_bonus = back_bonus + 1", "back_bonus = back_bonus - 1")
 
+    def test_no_card_is_imported_for_a_store_that_never_had_a_host(self):
+        self.chain._issue_code("0199", 1)
+
+        self.assertEqual(self.take(self.row(store="0199", principal=100))[0]["why"], "unknown_store")
+
     def test_I2_a_single_balance_and_each_card_once(self):
         row, large = self.row(principal=35000), {"card_no": self.number(), "principal": 900000}
         self.assertEqual([x.get("account") for x in self.take(row, large, dry_run=True)], [None, None])
