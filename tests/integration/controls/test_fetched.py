@@ -148,7 +148,8 @@ class Fetched(IncarnationsCase):
 
         rows = self.chain.sql(f"BEGIN; SET LOCAL enable_seqscan = off; SELECT trib.count_away({grant});"
                               f" SELECT trib.count_back({grant}); {scans};"
-                              f" SELECT trib.fetched_evidence(1); {scans}; ROLLBACK")
+                              f" SELECT trib.fetched_evidence(store) FROM trib.store WHERE code = '{self.code}';"
+                              f" {scans}; ROLLBACK")
 
         self.assertEqual([row[1] for row in rows if "scans" in row], ["f", "t"])
 
