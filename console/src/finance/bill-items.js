@@ -16,6 +16,7 @@ const LISTED_MAX = 200
 
 /* What is wrong with a fetched file is a technical text, so finance gets the next step first. */
 function detailOf({ because, detail }) {
+  if (because === 'not_ready') return null // it is normal each morning, and the gateway's code adds nothing
   if (because !== 'file_damaged' || !detail) return detail
   return t('请从商户平台下载该账单并上传。', 'Upload it from the merchant portal. Cause: ') + reasonInWords(detail)
 }

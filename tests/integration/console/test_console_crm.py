@@ -201,6 +201,23 @@ class CrmActions(RolesCase):
             return import('/src/api.js').then(async api => {{ {script} }})
                 .finally(() => (window.fetch = real))""", *args)
 
+    def test_a_bill_that_is_not_ready_shows_no_code_of_the_gateway(self):
+        gateways, merchant = Gateways(), f"19{next(self.numbers):08}"
+        gateways.start()
+        self.addClassCleanup(gateways.stop)
+        (day,), = self.chain.sql("SELECT trib.bill_day(now()) - 2")
+        gateways.bill_faults["wechat", day] = "creating"
+        collect_in_stores(self.chain, gateways, [], {"wechat": merchant})
+        self.chain.sql(f"UPDATE trib.merchant SET added_on = '{day}', last_day = '{day}' WHERE merchant = '{merchant}'")
+        self.call("POST crm/bill-fetches", {})
+        wait_until(lambda: "STATEMENT_CREATING" in str(self.call("GET bill-items")))
+
+        self.enter_in_english()
+        self.page.move("/bills")
+
+        self.page.see(f"{merchant} · the gateway has not produced it yet")
+        self.assertNotIn("STATEMENT_CREATING", self.page.text())
+
     def test_no_id_leads_to_another_call(self):
         wrong = ["../../proposals/12/approve", "a#", "a\\b", "..", ".", "%2E%2e", "..%2Fa", ".\t.", "..?"]
 
