@@ -105,6 +105,26 @@ bool recovery_is_branch_abandoned(bool is_home, const struct position *end, uint
 	return !is_home && first_seq == end->seq + 1 && !head_equal(prev_head, end->head);
 }
 
+/* True if HQ has yet to append `Ended`, and the host has applied messages that the books lack (MD22). */
+static bool is_end_blocked(const struct recovery *m, uint32_t stream)
+{
+	const struct recovery_incarnation *l = &m->incarnations[stream];
+	const struct ingest_stream *s = books_of(m, stream);
+
+	return l->is_end_due && s->state != INCARNATION_REVOKED && l->pruned_seq > s->down_seq;
+}
+
+/* Whether the store's own relay can say where the down log ends. A former relay may have closed that log before HQ
+ * restarted, so in verified books only the host can open it for `Ended`. It could not read that message earlier. */
+static bool is_end_known(const struct recovery *m, uint32_t stream, const struct recovery_report *t)
+{
+	bool needs_host = is_end_blocked(m, stream) ||
+			  (m->incarnations[stream].is_end_due && m->state == RECOVERY_VERIFIED &&
+			   books_of(m, stream)->state == INCARNATION_ENDING);
+
+	return t->is_complete && (t->is_of_host || !needs_host);
+}
+
 void recovery_on_report(struct recovery *m, uint32_t stream, const struct recovery_report *t,
 			uint64_t now_ms)
 {
@@ -121,6 +141,8 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		(l->spooled_seq < t->spooled_seq || (t->is_home && l->host_seq < t->host_seq));
 	if (l->spooled_seq < t->spooled_seq)
 		l->spooled_seq = t->spooled_seq;
+	if (l->pruned_seq < t->pruned_seq)
+		l->pruned_seq = t->pruned_seq;
 	m->start.is_loss_reported |= t->down_seq > books_of(m, stream)->down_seq;
 	/* A revoked host cannot link, so it never sends pruned messages back. Entries that cover them
 	 * must go into quarantine, or they would wait for ever. */
@@ -133,6 +155,7 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		 * reports it, and its last entries would wait for ever instead of being quarantined. */
 		if (is_revoked && t->down_seq <= books_of(m, stream)->down_seq)
 			l->is_unreported = false;
+		l->is_unreported |= is_end_blocked(m, stream);
 		return;
 	}
 	/* A relay that has restarted no longer knows the host's entries. HQ must still wait for them, or it
@@ -143,7 +166,7 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	l->host_seq = t->host_seq;
 	if (t->down_seq > books_of(m, stream)->down_seq || has_offer(m, stream))
 		l->is_unreported = true;
-	else if (t->is_complete || is_over)
+	else if (is_end_known(m, stream, t) || is_over)
 		l->is_unreported = false;
 }
 

@@ -81,7 +81,9 @@
  *  MD20 No watermark confirms a restart after an outage of more than RECOVERY_OUTAGE_MAX_MS. HQ may have been
  *       running meanwhile, out of that node's reach, and then have been put back.
  *  MD21 The longer the outage, the more decision numbers HQ skips; after a long one, even if all nodes have
- *       reported. A snapshot puts back the count of skips, so a fixed skip could reach the lost numbers again. */
+ *       reported. A snapshot puts back the count of skips, so a fixed skip could reach the lost numbers again.
+ *  MD22 If a former relay has pruned messages that the books lack, HQ appends no `Ended` until the host is linked.
+ *       The store's own relay may never have heard of those messages, and HQ would break MD2. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -154,6 +156,7 @@ struct recovery_incarnation { /* by ingest's index of the stream; zero: all is v
 	bool is_unreported; /* the end of its down log is not reported yet */
 	bool is_lacking; /* a linked relay has more of that log, or has yet to answer */
 	uint64_t spooled_seq, host_seq; /* so far its journal can be had */
+	uint64_t pruned_seq; /* a relay has pruned its down log so far, so its host has applied that much */
 	uint64_t accepted_seq; /* HQ's signed ack went so far, and had no entry in quarantine */
 
 	/* The batch of lost messages that HQ has chosen, but not appended yet (MD14). */
@@ -216,6 +219,7 @@ struct recovery_report { /* a relay's report about an incarnation */
 	bool is_complete; /* the host cannot have more than this */
 	uint64_t down_seq, spooled_seq, host_seq;
 	uint64_t pruned_seq; /* the relay has deleted the down log up to here */
+	bool is_of_host; /* the host is linked to that relay */
 };
 
 struct recovery_offer { /* a batch that HQ has signed, and that continues its down log */

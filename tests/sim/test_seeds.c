@@ -74,6 +74,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		63514903320, /* the oracle counted a use whose refund no node had kept */
 		73169700095, /* the model took a new host with an empty down log for offline */
 		44431511753, /* the time for which a store was offline counted as ignoring recalls */
+		56504710773, /* HQ ended a down log of which only a former relay knew more */
 		72038006988, /* the model enrolled a relay after its successor */
 		65430103488, /* a collected debt was written off before a closing was booked again */
 		53633329638, /* the model moved a store back to an abandoned branch (MD12) */

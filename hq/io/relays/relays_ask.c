@@ -97,7 +97,8 @@ static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *
 						  .down_seq = down_seq,
 						  .spooled_seq = m->spooled_seq,
 						  .host_seq = m->host_seq,
-						  .pruned_seq = m->pruned_seq };
+						  .pruned_seq = m->pruned_seq,
+						  .is_of_host = back->is_of_host };
 
 	x->down_seq = down_seq;
 	x->pruned_seq = m->pruned_seq;

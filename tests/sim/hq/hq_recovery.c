@@ -168,7 +168,8 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 	uint64_t down_seq = is_abandoned ? l->down.end_seq : m->ends.down_seq;
 	const struct recovery_report reported = { l->home == s,     m->ends.is_complete,
 						  down_seq,         m->ends.spooled_seq,
-						  m->ends.host_seq, m->ends.pruned_seq };
+						  m->ends.host_seq, m->ends.pruned_seq,
+						  m->is_of_host };
 
 	x->is_answered = true;
 	if (m->batch.n > 0 || !m->is_of_host)

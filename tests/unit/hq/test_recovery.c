@@ -529,6 +529,32 @@ static void pruned_messages_hold_entries_back_only_while_their_host_may_link(voi
 	assert_int_equal(ingest_stream_at(f->g, 1)->hold.down_seq, 1);
 }
 
+static void only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more(void **state)
+{
+	const struct recovery_report former = { .down_seq = 3, .pruned_seq = 2 };
+	struct recovery_report home = { .is_home = true, .is_complete = true };
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_RECOVERING, 3);
+	ingest_set_incarnation_state(f->g, 0, INCARNATION_ENDING);
+	recovery.incarnations[0].is_end_due = true;
+	recovery_on_report(&recovery, 0, &home, now_ms);
+	assert_true(recovery_is_log_open(&recovery, 0));
+
+	recovery_on_report(&recovery, 0, &former, now_ms);
+	recovery_on_report(&recovery, 0, &home, now_ms);
+	assert_false(recovery_is_log_open(&recovery, 0));
+
+	recovery.state = RECOVERY_VERIFIED; /* and HQ restarts */
+	recovery.incarnations[0].pruned_seq = 0;
+	recovery_on_report(&recovery, 0, &home, now_ms);
+	assert_false(recovery_is_log_open(&recovery, 0));
+
+	home.is_of_host = true;
+	recovery_on_report(&recovery, 0, &home, now_ms);
+	assert_true(recovery_is_log_open(&recovery, 0));
+}
+
 static void hq_waits_for_entries_that_a_restarted_relay_has_forgotten(void **state)
 {
 	const struct recovery_report online = { .is_home = true,
@@ -625,6 +651,7 @@ int main(void)
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
 		T(pruned_messages_hold_entries_back_only_while_their_host_may_link),
+		T(only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
 		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
 		T(covered_messages_are_awaited_briefly_while_other_logs_grow),
