@@ -111,16 +111,17 @@ static bool is_end_blocked(const struct recovery *m, uint32_t stream)
 	const struct recovery_incarnation *l = &m->incarnations[stream];
 	const struct ingest_stream *s = books_of(m, stream);
 
-	return l->is_end_due && s->state != INCARNATION_REVOKED && l->pruned_seq > s->down_seq;
+	return l->is_end_due && s->state != INCARNATION_REVOKED && l->pruned_seq > s->down_seq &&
+	       !l->has_host_reported;
 }
 
 /* Whether the store's own relay can say where the down log ends. A former relay may have closed that log before HQ
- * restarted, so in verified books only the host can open it for `Ended`. It could not read that message earlier. */
+ * restarted, so in books that were once restored, only the host can open it for `Ended`. */
 static bool is_end_known(const struct recovery *m, uint32_t stream, const struct recovery_report *t)
 {
 	bool needs_host = is_end_blocked(m, stream) ||
 			  (m->incarnations[stream].is_end_due && m->state == RECOVERY_VERIFIED &&
-			   books_of(m, stream)->state == INCARNATION_ENDING);
+			   m->was_restored && books_of(m, stream)->state == INCARNATION_ENDING);
 
 	return t->is_complete && (t->is_of_host || !needs_host);
 }
@@ -164,6 +165,8 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	    recovery_unbooked(m, stream) > 0)
 		l->is_unreported = true;
 	l->host_seq = t->host_seq;
+	/* A relay takes some seconds to notice a lost link, so only a report counts on which HQ can act at once. */
+	l->has_host_reported = t->is_complete && t->is_of_host && recovery_may_decide(m);
 	if (t->down_seq > books_of(m, stream)->down_seq || has_offer(m, stream))
 		l->is_unreported = true;
 	else if (is_end_known(m, stream, t) || is_over)

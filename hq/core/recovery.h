@@ -157,6 +157,7 @@ struct recovery_incarnation { /* by ingest's index of the stream; zero: all is v
 	bool is_lacking; /* a linked relay has more of that log, or has yet to answer */
 	uint64_t spooled_seq, host_seq; /* so far its journal can be had */
 	uint64_t pruned_seq; /* a relay has pruned its down log so far, so its host has applied that much */
+	bool has_host_reported; /* the last report came from the host, and overrules a former relay's claim */
 	uint64_t accepted_seq; /* HQ's signed ack went so far, and had no entry in quarantine */
 
 	/* The batch of lost messages that HQ has chosen, but not appended yet (MD14). */

@@ -546,12 +546,28 @@ static void only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more(vo
 	assert_false(recovery_is_log_open(&recovery, 0));
 
 	recovery.state = RECOVERY_VERIFIED; /* and HQ restarts */
+	recovery.was_restored = true;
 	recovery.incarnations[0].pruned_seq = 0;
 	recovery_on_report(&recovery, 0, &home, now_ms);
 	assert_false(recovery_is_log_open(&recovery, 0));
 
 	home.is_of_host = true;
 	recovery_on_report(&recovery, 0, &home, now_ms);
+	recovery_on_report(&recovery, 0, &former, now_ms); /* it may lie */
+	assert_true(recovery_is_log_open(&recovery, 0));
+}
+
+static void without_a_restore_a_relay_answers_for_its_fenced_host(void **state)
+{
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_ASKING, 3);
+	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
+	ingest_set_incarnation_state(f->g, 0, INCARNATION_ENDING);
+	recovery.incarnations[0].is_end_due = true;
+
+	report(0, 0);
+
 	assert_true(recovery_is_log_open(&recovery, 0));
 }
 
@@ -652,6 +668,7 @@ int main(void)
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
 		T(pruned_messages_hold_entries_back_only_while_their_host_may_link),
 		T(only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more),
+		T(without_a_restore_a_relay_answers_for_its_fenced_host),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
 		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
 		T(covered_messages_are_awaited_briefly_while_other_logs_grow),
