@@ -18,6 +18,7 @@ CREATE TABLE trib.chain (
 	has_lost_hosts boolean NOT NULL DEFAULT false, -- stores' hosts were lost together with the database
 	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
 	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
+	pruned_seqs bigint[] NOT NULL DEFAULT '{}', -- for each of them, how far its host has applied that log, or 0
 	skips integer NOT NULL DEFAULT 0, -- how often HQ has skipped decision numbers, after a possible restore
 	first_rules bigint NOT NULL DEFAULT 1, -- lower versions may belong to rule sets that only an offline region has
 	-- The value of trib.database_id() when trib-hq last knew that the books were complete.

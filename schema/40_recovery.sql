@@ -71,9 +71,11 @@ CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGU
 $$;
 
 -- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those
--- whose down logs may be longer than HQ's copy. If `epoch` is new, it also skips numbers and opens the exception
--- `books_restored`.
-CREATE OR REPLACE FUNCTION trib.save_recovery(epoch integer, restored boolean, allowed integer, holders integer[])
+-- whose down logs may be longer than HQ's copy, and `pruned` has their `pruned_seq` (MD22). If `epoch` is new, it also
+-- skips numbers and opens the exception `books_restored`.
+CREATE OR REPLACE FUNCTION trib.save_recovery(
+	epoch integer, restored boolean, allowed integer, holders integer[], pruned bigint[]
+)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -82,7 +84,7 @@ DECLARE
 BEGIN
 	UPDATE trib.chain
 	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
-		unreported = holders, has_lost_hosts = has_lost_hosts AND restored;
+		unreported = holders, pruned_seqs = pruned, has_lost_hosts = has_lost_hosts AND restored;
 	PERFORM trib.report_lost_decisions() WHERE NOT restored;
 	DELETE FROM trib.debt_sent WHERE NOT restored;
 
@@ -150,7 +152,7 @@ LANGUAGE sql AS $$
 
 	UPDATE trib.chain SET has_lost_hosts = cardinality(certificates) > 0;
 
-	SELECT trib.save_recovery(hq_epoch + restores, true, 0, '{}') FROM trib.chain;
+	SELECT trib.save_recovery(hq_epoch + restores, true, 0, unreported, pruned_seqs) FROM trib.chain;
 
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'machine_restored', 0,
@@ -394,6 +396,8 @@ CREATE OR REPLACE VIEW trib.recovery_incarnation AS
 		) AS successor_store,
 		i.is_end_due AND i.state IN ('active', 'ending') AS is_end_due,
 		trib.holder_of(i.store, i.incarnation) = ANY (c.unreported) AS is_unreported,
+		coalesce(c.pruned_seqs[array_position(c.unreported, trib.holder_of(i.store, i.incarnation))], 0)
+			AS pruned_seq,
 		EXISTS (
 			SELECT FROM trib.revocation_target t WHERE t.store = i.store AND t.target = i.incarnation
 		) AS is_revocation_stored

@@ -105,25 +105,14 @@ bool recovery_is_branch_abandoned(bool is_home, const struct position *end, uint
 	return !is_home && first_seq == end->seq + 1 && !head_equal(prev_head, end->head);
 }
 
-/* True if HQ has yet to append `Ended`, and the host has applied messages that the books lack (MD22). */
-static bool is_end_blocked(const struct recovery *m, uint32_t stream)
+bool recovery_is_host_ahead(const struct recovery *m, uint32_t stream)
 {
 	const struct recovery_incarnation *l = &m->incarnations[stream];
 	const struct ingest_stream *s = books_of(m, stream);
+	bool may_append = is_active(m, stream) ||
+			  (l->is_end_due && s->state != INCARNATION_REVOKED);
 
-	return l->is_end_due && s->state != INCARNATION_REVOKED && l->pruned_seq > s->down_seq &&
-	       !l->has_host_reported;
-}
-
-/* Whether the store's own relay can say where the down log ends. A former relay may have closed that log before HQ
- * restarted, so in books that were once restored, only the host can open it for `Ended`. */
-static bool is_end_known(const struct recovery *m, uint32_t stream, const struct recovery_report *t)
-{
-	bool needs_host = is_end_blocked(m, stream) ||
-			  (m->incarnations[stream].is_end_due && m->state == RECOVERY_VERIFIED &&
-			   m->was_restored && books_of(m, stream)->state == INCARNATION_ENDING);
-
-	return t->is_complete && (t->is_of_host || !needs_host);
+	return may_append && l->pruned_seq > s->down_seq && !l->has_host_reported;
 }
 
 void recovery_on_report(struct recovery *m, uint32_t stream, const struct recovery_report *t,
@@ -156,7 +145,7 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		 * reports it, and its last entries would wait for ever instead of being quarantined. */
 		if (is_revoked && t->down_seq <= books_of(m, stream)->down_seq)
 			l->is_unreported = false;
-		l->is_unreported |= is_end_blocked(m, stream);
+		l->is_unreported |= recovery_is_host_ahead(m, stream);
 		return;
 	}
 	/* A relay that has restarted no longer knows the host's entries. HQ must still wait for them, or it
@@ -169,7 +158,8 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	l->has_host_reported = t->is_complete && t->is_of_host && recovery_may_decide(m);
 	if (t->down_seq > books_of(m, stream)->down_seq || has_offer(m, stream))
 		l->is_unreported = true;
-	else if (is_end_known(m, stream, t) || is_over)
+	else if (is_over ||
+		 (t->is_complete && (t->is_of_host || !recovery_is_host_ahead(m, stream))))
 		l->is_unreported = false;
 }
 

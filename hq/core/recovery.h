@@ -82,8 +82,9 @@
  *       running meanwhile, out of that node's reach, and then have been put back.
  *  MD21 The longer the outage, the more decision numbers HQ skips; after a long one, even if all nodes have
  *       reported. A snapshot puts back the count of skips, so a fixed skip could reach the lost numbers again.
- *  MD22 If a former relay has pruned messages that the books lack, HQ appends no `Ended` until the host is linked.
- *       The store's own relay may never have heard of those messages, and HQ would break MD2. */
+ *  MD22 If a former relay has pruned messages that the books lack, their down log stays closed until the host is
+ *       linked, also across HQ's restarts. The store's own relay may never have seen those messages, and HQ would
+ *       break MD2. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -318,6 +319,10 @@ bool recovery_is_log_open(const struct recovery *m, uint32_t stream);
 /* True if the recovery holds back the stream's next entry. HQ then recalls nothing from that host: it could not book
  * the answer, so no store could spend the value. */
 bool recovery_is_stalled(const struct recovery *m, uint32_t stream);
+
+/* True if HQ may still append to the stream's down log, but its host has applied messages that the books lack (MD22).
+ * The caller must store `pruned_seq` then. */
+bool recovery_is_host_ahead(const struct recovery *m, uint32_t stream);
 
 /* True if HQ waits for a report from the stream's host. */
 bool recovery_is_offline(const struct recovery *m, uint32_t stream);

@@ -58,23 +58,40 @@ void recovery_job_on_watermark(const Trib__V1__Watermark *w)
 		recovery_job_notice(w->hq_epoch, "watermark");
 }
 
-/* The state as one array: the epoch, whether the books were restored, the override, and the holders
- * whose down log's end is not reported yet. While the books count as restored, all holders are
- * unreported after a start anyway. */
-static void describe(struct sqltext *ret)
+/* While the books count as restored, all down logs are unreported after a start anyway. */
+static bool is_log_saved(const struct recovery *m, uint32_t stream)
+{
+	return m->incarnations[stream].is_unreported &&
+	       (m->state == RECOVERY_VERIFIED || recovery_is_host_ahead(m, stream));
+}
+
+/* The state as one array: the epoch, whether the books were restored, the override, the holders
+ * whose down log's end is not reported yet, and for each of these its `pruned_seq` or 0 (MD22).
+ * Returns the length in bytes of the first three, which no relay can change at will. */
+static size_t describe(struct sqltext *ret)
 {
 	const struct hqd *h = recovery_job.h;
+	const struct recovery *m = h->recovery;
+	size_t own_bytes;
 
 	sqltext_finish(ret);
 	sqltext_item_int(ret, recovery_job.epoch);
-	sqltext_item_int(ret, recovery_is_restored(h->recovery));
-	sqltext_item_int(ret, h->recovery->override);
-	for (uint32_t i = 0; i < h->n_streams && h->recovery->state == RECOVERY_VERIFIED; i++) {
-		if (h->recovery->incarnations[i].is_unreported)
+	sqltext_item_int(ret, recovery_is_restored(m));
+	sqltext_item_int(ret, m->override);
+	own_bytes = strlen(ret->data);
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		if (is_log_saved(m, i))
 			sqltext_item_int(ret, holder_of(h->streams[i]->node,
 							h->streams[i]->incarnation));
 	}
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		uint64_t seq = recovery_is_host_ahead(m, i) ? m->incarnations[i].pruned_seq : 0;
+
+		if (is_log_saved(m, i))
+			sqltext_item_int(ret, seq < INT64_MAX ? (int64_t)seq : INT64_MAX);
+	}
 	sqltext_array_end(ret);
+	return own_bytes;
 }
 
 static void load_incarnation(struct hqd *h, const PGresult *r, int row)
@@ -88,6 +105,7 @@ static void load_incarnation(struct hqd *h, const PGresult *r, int row)
 		SUCCESSOR_STORE,
 		IS_END_DUE,
 		IS_UNREPORTED,
+		PRUNED,
 		IS_REVOCATION_STORED
 	};
 	struct hq_stream *s = streams_find(h, (int32_t)pg_int(r, row, STORE),
@@ -102,10 +120,12 @@ static void load_incarnation(struct hqd *h, const PGresult *r, int row)
 	l->is_revocation_stored = pg_bool(r, row, IS_REVOCATION_STORED);
 	l->before = s->older != NULL ? s->older->index + 1 : 0;
 	s->is_active &= l->late_seq == 0 && l->revoked_seq == 0;
-	if (!h->is_ready)
+	if (!h->is_ready) {
 		l->is_unreported = pg_bool(r, row, IS_UNREPORTED);
-	else if (s->down_end.seq == 0 && recovery_is_restored(h->recovery))
+		l->pruned_seq = (uint64_t)pg_int(r, row, PRUNED);
+	} else if (s->down_end.seq == 0 && recovery_is_restored(h->recovery)) {
 		l->is_unreported = true; /* only its certificate is back */
+	}
 }
 
 /* While HQ runs, load.c refuses a database that is behind HQ's memory. So the books can be
@@ -157,7 +177,7 @@ void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *inc
 static int fill_save(struct down_op *op)
 {
 	const struct book_statement save = {
-		.sql = "SELECT trib.save_recovery(s[1], s[2] = 1, s[3], s[4:]) FROM (SELECT $1::int4[] AS s) x",
+		.sql = save_recovery_sql,
 		.n_params = 1,
 		.values = { recovery_job.saving.data },
 		.want_rows = 1,
@@ -177,12 +197,17 @@ static void on_saved(void)
 
 static const struct recovery_job_task save = { .fill = fill_save, .committed = on_saved };
 
+/* During a recovery, the relays' claims are saved only along with a confirmation, and at its end. Otherwise a relay
+ * could hold up the recovery by changing its claim again and again (MD5). */
 static bool is_unsaved(void)
 {
-	describe(&recovery_job.saving);
-	return recovery_job.h->recovery->state != RECOVERY_ASKING &&
+	const struct recovery *m = recovery_job.h->recovery;
+	size_t own_bytes = describe(&recovery_job.saving);
+
+	return m->state != RECOVERY_ASKING &&
 	       (recovery_job.saved.data == NULL ||
-		strcmp(recovery_job.saved.data, recovery_job.saving.data) != 0);
+		strncmp(recovery_job.saved.data, recovery_job.saving.data,
+			recovery_is_restored(m) ? own_bytes : SIZE_MAX) != 0);
 }
 
 /* ---- a restart while a region is offline (MD6) ---- */

@@ -14,3 +14,8 @@ WHERE NOT EXISTS (
 		AND (state = 'open' AND (evidence->>'messages' LIKE '?%') = (@messages::text LIKE '?%')
 			OR evidence->>'entries' = @entries::text AND evidence->>'messages' = @messages::text)
 )
+
+-- name: save_recovery(state)
+-- `state` has three numbers, then n holders, and then their n pruned seqs. See describe() in recovery_job.c.
+SELECT trib.save_recovery(s[1]::int4, s[2] = 1, s[3]::int4, s[4:3 + n]::int4[], s[4 + n:])
+FROM (SELECT @state::int8[] AS s, (cardinality(@state::int8[]) - 3) / 2 AS n) x

@@ -81,5 +81,5 @@ class Inherited(RowsCase):
         self.assert_row("trib.debt_short", holder=A, points=26)
         self.assertEqual(self.waiting_stores(), [B])
 
-        self.call("trib.save_recovery", 1, False, 0, [])
+        self.call("trib.save_recovery", 1, False, 0, [], [])
         self.assertEqual(self.waiting_stores(), [])

@@ -40,10 +40,10 @@ class Notes(RowsCase):
     def test_a_lost_decision_stops_payouts_until_its_exception_is_closed(self):
         self.take(1, lots=[LOST_LOT])
         self.take(2)
-        self.call("trib.save_recovery", 1, True, 0, "{}")
+        self.call("trib.save_recovery", 1, True, 0, "{}", "{}")
         self.assertEqual((self.exceptions(), self.book_ready()), ([], []))
 
-        self.call("trib.save_recovery", 1, False, 0, "{}")
+        self.call("trib.save_recovery", 1, False, 0, "{}", "{}")
         self.assertEqual((self.exceptions(), self.book_ready()), (["decision_lost"], [2]))
         self.assert_row("trib.card_redo_open", account=ACCOUNT)
 

@@ -1,4 +1,4 @@
-"""Shows that HQ waits after a restore if only an offline node knows what it has granted (MD13, MD15)."""
+"""Shows that HQ waits after a restore if only an offline node knows what it has granted (MD13, MD15, MD22)."""
 
 import pathlib
 
@@ -7,6 +7,7 @@ import pytest
 from harness import wait_until
 from incarnations_case import REASON
 from restore_case import RestoreCase
+from rows_case import NOON, RowsCase
 
 
 @pytest.mark.slow
@@ -85,3 +86,35 @@ class OfflineWitness(RestoreCase):
             chain.start(node)
 
         self.check_spent_once("audit_log_cut")
+
+
+@pytest.mark.slow
+class PrunedByAFormerRelay(RestoreCase):
+    def test_only_the_host_opens_its_down_log_also_after_hq_has_restarted(self):
+        chain, stored = self.chain, "SELECT cardinality(unreported), pruned_seqs FROM trib.chain"
+        chain.wait_at_rest()
+        for node in (self.b, self.c):
+            chain.kill(node)
+        for log in (chain.log("relay-1"), chain.log("relay-2")):
+            wait_until(lambda: "kind=store_offline" in pathlib.Path(log).read_text("utf-8"))
+        chain.kill(chain.hq())
+        chain.sql("""
+            UPDATE trib.chain SET pruned_seqs = '{0, 1000}', unreported = ARRAY(
+                SELECT trib.holder_of(store, 1) FROM trib.store WHERE code IN ('0102', '0201') ORDER BY code)""")
+
+        chain.start(chain.hq())
+
+        wait_until(lambda: chain.sql(stored) == [["1", "{1000}"]])
+        self.assertEqual(self.finds("store_unreported")["store_unreported"]["names"], "0201")
+        chain.start(self.c)
+        wait_until(lambda: chain.sql(stored) == [["0", "{}"]])
+
+
+@pytest.mark.slow
+class StoredClaims(RowsCase):
+    def test_the_restore_of_a_machine_keeps_them(self):
+        self.call("trib.save_recovery", 1, False, 0, "{7}", "{1000}")
+
+        self.call("trib.restore_machine", NOON, 1, "{}")
+
+        self.assertEqual(self.rows("SELECT unreported, pruned_seqs FROM trib.chain"), [([7], [1000])])

@@ -64,8 +64,10 @@ void hq_recovery_start(struct hq *h)
 	h->is_recovering = false;
 	h->recovery->was_restored = h->w->faults.n_restored > 0;
 	h->recovery->n_changes = 1;
-	for (uint32_t i = 0; i < h->t->n_streams; i++)
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		h->recovery->incarnations[i].is_unreported = (h->t->saved.unreported >> i & 1) != 0;
+		h->recovery->incarnations[i].pruned_seq = h->t->saved.pruned_seqs[i];
+	}
 	if (h->t->saved.state != RECOVERY_VERIFIED) {
 		recovery_unverify(h->recovery,
 				  h->t->saved.state == RECOVERY_ASKING ? RECOVERY_ASKING :
@@ -82,8 +84,14 @@ struct saved_row hq_recovery_state(const struct hq *h)
 {
 	struct saved_row now = { .state = h->recovery->state, .override = h->recovery->override };
 
-	for (uint32_t i = 0; i < h->t->n_streams && now.state == RECOVERY_VERIFIED; i++)
-		now.unreported |= (uint32_t)h->recovery->incarnations[i].is_unreported << i;
+	for (uint32_t i = 0; i < h->t->n_streams && now.state != RECOVERY_ASKING; i++) {
+		const struct recovery_incarnation *l = &h->recovery->incarnations[i];
+
+		if (now.state == RECOVERY_VERIFIED)
+			now.unreported |= (uint32_t)l->is_unreported << i;
+		if (l->is_unreported && recovery_is_host_ahead(h->recovery, i))
+			now.pruned_seqs[i] = l->pruned_seq;
+	}
 	return now;
 }
 
@@ -217,7 +225,9 @@ static bool has_news(const struct hq *h)
 			return true;
 	}
 	return now.state != h->t->saved.state || now.override != h->t->saved.override ||
-	       now.unreported != h->t->saved.unreported;
+	       now.unreported != h->t->saved.unreported ||
+	       (now.state == RECOVERY_VERIFIED &&
+		memcmp(now.pruned_seqs, h->t->saved.pruned_seqs, sizeof(now.pruned_seqs)) != 0);
 }
 
 static struct recovery_step next_step(struct hq *h)

@@ -110,6 +110,7 @@ struct saved_row { /* the stored part of `struct recovery` */
 	enum recovery_state state; /* ASKING: the database is another one */
 	enum recovery_override override;
 	uint32_t unreported; /* a bit for each stream */
+	uint64_t pruned_seqs[32]; /* by stream (MD22) */
 };
 
 /* so much the pool got as a loss, or an incarnation counts that the books do not give it */

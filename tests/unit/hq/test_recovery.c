@@ -532,36 +532,38 @@ static void pruned_messages_hold_entries_back_only_while_their_host_may_link(voi
 static void only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more(void **state)
 {
 	const struct recovery_report former = { .down_seq = 3, .pruned_seq = 2 };
-	struct recovery_report home = { .is_home = true, .is_complete = true };
+	const struct recovery_report home = { .is_home = true, .is_complete = true };
+	const struct recovery_report host = { .is_home = true,
+					      .is_complete = true,
+					      .is_of_host = true };
 	const struct fixture *f = *state;
 
 	start(f, RECOVERY_RECOVERING, 3);
 	ingest_set_incarnation_state(f->g, 0, INCARNATION_ENDING);
 	recovery.incarnations[0].is_end_due = true;
-	recovery_on_report(&recovery, 0, &home, now_ms);
-	assert_true(recovery_is_log_open(&recovery, 0));
+	for (uint32_t i = 0; i < 2; i++) { /* a fenced host, and an active one */
+		recovery_on_report(&recovery, i, &home, now_ms);
+		assert_true(recovery_is_log_open(&recovery, i));
 
-	recovery_on_report(&recovery, 0, &former, now_ms);
-	recovery_on_report(&recovery, 0, &home, now_ms);
-	assert_false(recovery_is_log_open(&recovery, 0));
+		recovery_on_report(&recovery, i, &former, now_ms);
+		recovery_on_report(&recovery, i, &home, now_ms);
+		assert_false(recovery_is_log_open(&recovery, i));
+	}
 
-	recovery.state = RECOVERY_VERIFIED; /* and HQ restarts */
-	recovery.was_restored = true;
-	recovery.incarnations[0].pruned_seq = 0;
-	recovery_on_report(&recovery, 0, &home, now_ms);
-	assert_false(recovery_is_log_open(&recovery, 0));
-
-	home.is_of_host = true;
-	recovery_on_report(&recovery, 0, &home, now_ms);
-	recovery_on_report(&recovery, 0, &former, now_ms); /* it may lie */
-	assert_true(recovery_is_log_open(&recovery, 0));
+	recovery.state = RECOVERY_GOING_ON;
+	for (uint32_t i = 0; i < 2; i++) {
+		recovery_on_report(&recovery, i, &host, now_ms);
+		recovery_on_report(&recovery, i, &former, now_ms); /* it may lie */
+		assert_true(recovery_is_log_open(&recovery, i));
+	}
 }
 
-static void without_a_restore_a_relay_answers_for_its_fenced_host(void **state)
+static void a_relay_answers_for_its_fenced_host_also_in_books_that_were_restored(void **state)
 {
 	const struct fixture *f = *state;
 
 	start(f, RECOVERY_ASKING, 3);
+	recovery.was_restored = true;
 	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
 	ingest_set_incarnation_state(f->g, 0, INCARNATION_ENDING);
 	recovery.incarnations[0].is_end_due = true;
@@ -668,7 +670,7 @@ int main(void)
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
 		T(pruned_messages_hold_entries_back_only_while_their_host_may_link),
 		T(only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more),
-		T(without_a_restore_a_relay_answers_for_its_fenced_host),
+		T(a_relay_answers_for_its_fenced_host_also_in_books_that_were_restored),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
 		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
 		T(covered_messages_are_awaited_briefly_while_other_logs_grow),
