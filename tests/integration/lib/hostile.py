@@ -16,9 +16,9 @@ DAY = NOW_MS // 86400000
 
 
 class FakeRelay:
-    """The link of a region's relay to HQ, with the relay's own keys."""
+    """The link of a region's relay to HQ, with the relay's own keys. `more` are further fields of its hello."""
 
-    def __init__(self, chain, region=1):
+    def __init__(self, chain, region=1, **more):
         relay = chain.relay(region)
         data = relay["data"]
         self.sign_key, curve = wire.read_node_keys(f"{data}/node.keys")
@@ -32,7 +32,7 @@ class FakeRelay:
                               zmq.utils.z85.encode(hq_curve), curve)
         hello = messages().HelloPayload(chain=self.chain_id, region=region,
                                         protocol_min=PROTOCOL, protocol_max=PROTOCOL,
-                                        software="fake", clock_ms=int(time.time() * 1000))
+                                        software="fake", clock_ms=int(time.time() * 1000), **more)
         self.hq.send(envelope(hello=messages().Hello(
             hello=self.sign_key.sign("trib.hello.v1", hello), certificate=certificate,
             window_bytes=64 << 20)))

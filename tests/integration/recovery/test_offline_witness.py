@@ -5,9 +5,11 @@ import pathlib
 import pytest
 
 from harness import wait_until
+from hostile import FakeRelay, HostileStore
 from incarnations_case import REASON
 from restore_case import RestoreCase
 from rows_case import NOON, RowsCase
+from wire import envelope, messages
 
 
 @pytest.mark.slow
@@ -108,6 +110,42 @@ class PrunedByAFormerRelay(RestoreCase):
         self.assertEqual(self.finds("store_unreported")["store_unreported"]["names"], "0201")
         chain.start(self.c)
         wait_until(lambda: chain.sql(stored) == [["0", "{}"]])
+
+
+@pytest.mark.slow
+class ChangingClaims(RestoreCase):
+    def test_a_recovery_stores_a_relays_claim_only_with_a_confirmation(self):
+        chain, stored = self.chain, "SELECT n FROM trib.chain, unnest(pruned_seqs) n WHERE n > 0"
+        card, dump = self.card(self.a, 1000), self.night()
+        self.spend(self.b, card, 300)
+        chain.kill(chain.relay(2))
+        chain.restore(dump)
+        chain.wait_books("recovering")
+        liar = FakeRelay(chain, 2, hands_back=True, incarnations=1)
+        self.addCleanup(liar.hq.close)
+        HostileStore(chain, liar, "0201")
+
+        def question():
+            return liar.hq.expect("ask_back", 60, lambda asked: asked.HasField("log"))
+
+        def claim(seq):
+            """Returns when HQ asks again, which it does only after it has saved what it wants to save."""
+            liar.hq.send(envelope(back=messages().Back(ends=messages().Ends(
+                stream=stream, down_seq=seq, pruned_seq=seq, applied_seq=0, spooled_seq=0, host_seq=0,
+                is_complete=False))))
+            question()
+
+        stream = question().log.stream
+        for seq in (1001, 1002, 1003):
+            claim(seq)
+        self.assertEqual(chain.sql(stored), [])
+
+        chain.tribctl("books", "resume", *REASON)
+        wait_until(lambda: chain.sql(stored) == [["1003"]])
+        for seq in (1004, 1005, 1006):
+            claim(seq)
+        self.assertEqual(chain.sql(stored), [["1003"]])
+        chain.wait_books("going_on")
 
 
 @pytest.mark.slow
