@@ -31,6 +31,18 @@ groups:
           summary_zh: "总部无法记账：PostgreSQL 不可用"
           action_zh: "检查 PostgreSQL 是否运行、磁盘是否已满、能否连接。恢复后 trib-hq 会自动重连，不会丢失数据。"
 
+      - alert: TributaryBooksUnverified
+        expr: tributary_hq_books_unverified == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Cards do not pay across stores: HQ has not yet verified its books after a restart or a restore"
+          action: >-
+            Open Settings › Diagnostics in the console, or run tribctl doctor at HQ. It says what HQ waits for, and what
+            to do. Stores can keep selling with the money that they hold.
+          summary_zh: "总部重启或恢复数据库后尚未核实账目，余额暂时不能跨店使用"
+          action_zh: "在管理后台打开“设置 › 诊断”，或在总部执行 tribctl doctor，查看总部在等什么，并按提示处理。门店可用本店持有的余额继续交易。"
+
       - alert: TributaryHqDiskFillsUp
         expr: min by (instance) (tributary_hq_disk_free_bytes) < 2e9
         for: 10m

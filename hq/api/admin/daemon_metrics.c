@@ -86,6 +86,9 @@ static void measure_books(const struct hqd *h, struct metrics *m)
 
 	metrics_gauge(m, "tributary_hq_database_up", "1 while the books can be written.",
 		      book_is_open(h->book), 0);
+	metrics_gauge(m, "tributary_hq_books_unverified",
+		      "1 while HQ moves no value, because its books may be out of date.",
+		      h->is_ready && !streams_may_decide(h), 0);
 	metrics_gauge(m, "tributary_hq_backup_failing",
 		      "1 while the backups fail, lag, are old, or have failed their trial.",
 		      api_is_backup_failing(h), 0);

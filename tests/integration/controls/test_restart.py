@@ -18,6 +18,7 @@ from cards_case import Cards
 from console_case import ConsoleCase, OneDayChain
 from harness import TOP, wait_until
 from incarnations_case import REASON
+from prometheus import Metrics
 from restore_case import BackedUpChain, RestoreCase, restart_all_but
 
 NUMBERS = "SELECT skips, first_rules FROM trib.chain"
@@ -97,10 +98,13 @@ class ThreeRegions(Cards, RestoreCase):
         self.chain.wait_at_rest()
         return card, second
 
+    def unverified_metric(self):
+        return Metrics(self.chain.hq()["url"]).sum("tributary_hq_books_unverified")
+
     def assert_waits(self, why):
         self.chain.wait_logged(f"books_waiting why={why} ")
         self.finds("books_asking", f"books_{why}", "region_awaited")
-        self.assertEqual(self.chain.state_of_books(), ("asking", 1))
+        self.assertEqual((self.chain.state_of_books(), self.unverified_metric()), (("asking", 1), 1))
 
 
 @pytest.mark.slow
@@ -217,9 +221,11 @@ class PlainRestart(ThreeRegions):
 
         restart_all_but(chain, self.c)
         chain.wait_logged("books_waiting why=no_watermark unreported=0")
+        self.assertEqual(self.unverified_metric(), 1)
         self.hq("books/confirm-restart")
 
         self.spend(self.b, card, 300)
+        self.assertEqual(self.unverified_metric(), 0)
         self.spend(enrol(), card, 100)
         self.assertEqual(chain.sql("SELECT skips, first_rules > 100 FROM trib.chain"), [["1", "t"]])
         self.hq("books/confirm-restart", "nothing_awaited")

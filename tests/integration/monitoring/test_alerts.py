@@ -29,6 +29,7 @@ WELL = {
     f"up{{{HQ}}}": always(1),
     f"up{{{RELAY}}}": always(1),
     f"tributary_hq_database_up{{{HQ}}}": always(1),
+    f"tributary_hq_books_unverified{{{HQ}}}": always(0),
     f'tributary_hq_disk_free_bytes{{{HQ},disk="database"}}': always(90000000000),
     f"tributary_hq_backup_failing{{{HQ}}}": always(0),
     f"tributary_hq_archive_failing{{{HQ}}}": always(0),
@@ -56,6 +57,7 @@ OF_STORE = {"store": "0101", "region": "1"}
 TROUBLES = {
     "TributaryHqDown": ({f"up{{{HQ}}}": 0}, 2, {}),
     "TributaryDatabaseAway": ({f"tributary_hq_database_up{{{HQ}}}": 0}, 1, {}),
+    "TributaryBooksUnverified": ({f"tributary_hq_books_unverified{{{HQ}}}": 1}, 5, {}),
     "TributaryHqDiskFillsUp": ({f'tributary_hq_disk_free_bytes{{{HQ},disk="database"}}': 1000000000}, 10, {}),
     "TributaryOnlyStandbys": ({f"tributary_hq_standby{{{HQ}}}": 1, f"tributary_hq_database_up{{{HQ}}}": 0}, 2, {}),
     "TributaryStandbyMissing": ({f"tributary_hq_standby_missing{{{HQ}}}": 1}, 10, {}),
