@@ -71,6 +71,17 @@ static int64_t seconds_since(clockid_t clock)
 	return t.tv_sec;
 }
 
+/* Computed only once, because the clocks' difference varies, and an alert takes each change for a restart. */
+static int64_t start_seconds(const struct proc_stat *st)
+{
+	static int64_t seconds;
+
+	if (seconds == 0)
+		seconds = seconds_since(CLOCK_REALTIME) - seconds_since(CLOCK_BOOTTIME) +
+			  (int64_t)(st->start_ticks / (uint64_t)sysconf(_SC_CLK_TCK));
+	return seconds;
+}
+
 static uint64_t cpu_us(void)
 {
 	struct rusage u;
@@ -102,7 +113,5 @@ void metrics_process(struct metrics *m)
 	metrics_gauge(m, "process_virtual_memory_bytes", "Address space in use.",
 		      (int64_t)st.virtual_bytes, 0);
 	metrics_gauge(m, "process_start_time_seconds", "Start of the process, since 1970.",
-		      seconds_since(CLOCK_REALTIME) - seconds_since(CLOCK_BOOTTIME) +
-			      (int64_t)(st.start_ticks / (uint64_t)sysconf(_SC_CLK_TCK)),
-		      0);
+		      start_seconds(&st), 0);
 }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include <cmocka.h>
 
@@ -132,6 +133,32 @@ static void the_process_reports_itself(void **state)
 	free(text);
 }
 
+static long long read_start_time(void)
+{
+	static const char line[] = "\nprocess_start_time_seconds ";
+	struct metrics m;
+	long long seconds;
+	size_t len;
+	char *text;
+
+	metrics_begin(&m, NULL);
+	metrics_process(&m);
+	text = metrics_end(&m, &len);
+	seconds = strtoll(strstr(text, line) + strlen(line), NULL, 10);
+	free(text);
+	return seconds;
+}
+
+/* The clocks' seconds begin at different moments, so the test covers a whole one. */
+static void the_start_time_never_changes(void **state)
+{
+	long long first = read_start_time();
+
+	(void)state;
+	for (time_t end = time(NULL) + 2; time(NULL) < end;)
+		assert_int_equal(read_start_time(), first);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -141,6 +168,7 @@ int main(void)
 		cmocka_unit_test(numbers_have_the_right_decimal_point),
 		cmocka_unit_test(a_histogram_is_cumulative),
 		cmocka_unit_test(the_process_reports_itself),
+		cmocka_unit_test(the_start_time_never_changes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
