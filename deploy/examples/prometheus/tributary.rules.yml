@@ -19,6 +19,16 @@ groups:
           summary_zh: "总部服务 trib-hq（{{ $labels.instance }}）无响应"
           action_zh: "重新启动并查看日志（journalctl -u trib-hq）。门店可继续交易，流水保存在区域中继；期间无法调用其他门店持有的余额。"
 
+      - alert: TributaryHqKeepsRestarting
+        expr: changes(process_start_time_seconds{job="tributary-hq"}[15m]) > 3
+        labels: {severity: critical}
+        annotations:
+          summary: "trib-hq on {{ $labels.instance }} has restarted {{ $value }} times in 15 minutes"
+          action: >-
+            Read why it stops in its log (journalctl -u trib-hq). Stores can keep selling with the money that they hold.
+          summary_zh: "总部服务 trib-hq（{{ $labels.instance }}）在 15 分钟内重启了 {{ $value }} 次"
+          action_zh: "在日志中查看它退出的原因（journalctl -u trib-hq）。门店可用本店持有的余额继续交易。"
+
       - alert: TributaryDatabaseAway
         expr: tributary_hq_database_up == 0 unless tributary_hq_standby == 1
         for: 1m

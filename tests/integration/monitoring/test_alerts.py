@@ -28,6 +28,7 @@ def always(value):
 WELL = {
     f"up{{{HQ}}}": always(1),
     f"up{{{RELAY}}}": always(1),
+    f"process_start_time_seconds{{{HQ}}}": always(1000),
     f"tributary_hq_database_up{{{HQ}}}": always(1),
     f"tributary_hq_books_unverified{{{HQ}}}": always(0),
     f'tributary_hq_disk_free_bytes{{{HQ},disk="database"}}': always(90000000000),
@@ -56,6 +57,7 @@ WELL = {
 OF_STORE = {"store": "0101", "region": "1"}
 TROUBLES = {
     "TributaryHqDown": ({f"up{{{HQ}}}": 0}, 2, {}),
+    "TributaryHqKeepsRestarting": ({f"process_start_time_seconds{{{HQ}}}": f"1000+60x{MINUTES}"}, 4, {}),
     "TributaryDatabaseAway": ({f"tributary_hq_database_up{{{HQ}}}": 0}, 1, {}),
     "TributaryBooksUnverified": ({f"tributary_hq_books_unverified{{{HQ}}}": 1}, 5, {}),
     "TributaryHqDiskFillsUp": ({f'tributary_hq_disk_free_bytes{{{HQ},disk="database"}}': 1000000000}, 10, {}),
