@@ -216,8 +216,7 @@ function nearestMiss(quote) {
 }
 
 /* `priced` is about the goods, and `others` is what the visit's other orders cost. */
-function Sums({ priced, others, isEditable }) {
-  const hints = isEditable && priced ? [couponWarning(priced), nearestMiss(priced)].filter(Boolean) : []
+function Sums({ priced, others, hints, isEditable }) {
   const subtotal = (priced?.list_amount ?? shelfTotal(linesToPay(draft()))) + includedOff(priced) + others
   const off = (name, fen) => html`<${Figure} kind="discount" name=${name} value=${plain(-fen)} />`
   const total = html`<${Figure} kind="total" name=${t('应收', 'Total')} value=${money(priced?.payable + others)} />`
@@ -279,6 +278,7 @@ export const Cart = {
       const others = moneyOf(data.earlier) + (planned ?? extrasTotal(shown.extras))
       const payable = sale.plan?.payable ?? shelfTotal(linesToPay(shown)) + extrasTotal(extras)
       const latest = lines[sale.selected] ? articleName(articleOfSku(lines[sale.selected].sku)) : extras.at(-1)?.name
+      const hints = isEditable && priced ? [couponWarning(priced), nearestMiss(priced)].filter(Boolean) : []
       const markRows = line =>
         marks.filter(mark => mark.line === line).map(mark => html`<${Mark} mark=${mark} isEditable=${isEditable} />`)
       const pieces = lines.reduce((total, line) => total + line.pieces, extras.length)
@@ -287,6 +287,7 @@ export const Cart = {
         ${isEditable && sale.member && html`<${Entitlements} />`}
         <button type="button" class="fold" aria-expanded=${isUnfolded.value} onClick=${toggle}>
           <span>${t(`共 ${pieces} 件`, `Pieces: ${pieces}`)}</span>
+          ${hints.length > 0 && html`<span class="first-hint">${hints[0]}</span>`}
           <b class="latest">${!isUnfolded.value && latest}</b>
           <span>${isUnfolded.value ? t('收起', 'Hide lines') : t('查看明细', 'Show lines')}</span>
         </button>
@@ -299,7 +300,7 @@ export const Cart = {
           ${hasItems() && html`<${Note} isEditable=${isEditable} />`}
           ${isEditable && html`<${DiscountButton} />`}
         </div>
-        <${Sums} priced=${priced} others=${others} isEditable=${isEditable} />
+        <${Sums} priced=${priced} others=${others} hints=${hints} isEditable=${isEditable} />
         ${isEditable && html`<${Refusal} of=${sale.error ?? sale.plan?.refusal} />`}
         ${isEditable && html`<${Actions} payable=${payable} pay=${props.pay} />`}
       </section>`

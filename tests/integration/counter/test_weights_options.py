@@ -314,6 +314,23 @@ class Page(PageCase):
         page.press("ArrowRight", "ArrowRight", "+")
         self.refund("14.00")
 
+    def test_a_handhelds_options_stay_under_the_finger_while_a_promotions_hint_comes_and_goes(self):
+        page, top = self.page, "return document.querySelector('.option-bar').getBoundingClientRect().top"
+        page.resize(HANDHELD)
+        page.tap("Milk tea", ".tile .name")
+        page.see("1 more for", ".cart")
+        page.look("options-hint-handheld")
+        before = page.js(top)
+
+        page.tap("Milk tea", ".tile .name")
+
+        page.see("24.00", ".charge")
+        self.assertNotIn("1 more for", page.text(".cart"))
+        self.assertEqual(page.js(top), before)
+        page.resize(DESKTOP)
+        self.pay("24.00")
+        self.next_sale()
+
     def test_a_package_pays_the_drink_but_not_its_topping(self):
         page, card = self.page, self.member()
         self.till("POST top-ups", {"order_no": self.number("P"), "card_no": card, "package": "teas", "paid": 12000,
