@@ -1,6 +1,6 @@
 // Starts the console. It shows the sign-in form, or the menu and the screens that the user has the rights for.
 import { isLocked } from './api.js'
-import { Logo } from './crm/brand.js'
+import { Logo } from './service/brand.js'
 import { ElConfigProvider, createApp, html, ref, watch, zhCn } from './libraries.js'
 import { language, said, speak, t } from './language.js'
 import { notifyError } from './parts/notify.js'
@@ -11,9 +11,9 @@ import { userName } from './parts/names.js'
 import { Menu, Tabs } from './parts/navigation.js'
 import { Search, maySearch } from './parts/search.js'
 import { route } from './route.js'
-import { visibleMenu } from './screens/menu.js'
-import { Security } from './screens/security.js'
-import { FirstTotp, Lock, SignIn } from './screens/sign-in.js'
+import { visibleMenu } from './menu.js'
+import { Security } from './access/security.js'
+import { FirstTotp, Lock, SignIn } from './access/sign-in.js'
 import { isAdmin, resume, signOut, user } from './session.js'
 
 /* It is not in the menu. Neither a relay nor the administrator has it. */

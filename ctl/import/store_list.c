@@ -16,7 +16,7 @@ enum column {
 	COLUMN_CUTOFF,
 };
 
-/* console/src/screens/store-list.js has the same columns. */
+/* console/src/stores/store-list.js has the same columns. */
 static const struct {
 	const char *en, *zh;
 } columns[] = {

@@ -6,7 +6,7 @@ import { DataTable } from '../parts/data-table.js'
 import { State } from '../parts/marks.js'
 import { storeName } from '../parts/names.js'
 import { go } from '../route.js'
-import { KINDS as ORDER_KINDS, cancellationName } from '../transactions/words.js'
+import { KINDS as ORDER_KINDS, cancellationName } from '../reports/transactions/words.js'
 
 const booked = (item, ...units) =>
   item.quarantined || !item.change ? null : units.reduce((sum, unit) => sum + item.change[unit], 0)

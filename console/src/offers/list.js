@@ -2,7 +2,7 @@
 import { ElButton, html } from '../libraries.js'
 import { t, word } from '../language.js'
 import { get, load } from '../api.js'
-import { PROMISED, campaignName } from '../crm/campaign-words.js'
+import { PROMISED, campaignName } from '../marketing/campaign-words.js'
 import { count, local, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { showResult } from '../parts/form.js'

@@ -2,9 +2,9 @@
 // both.
 import { t, word } from '../language.js'
 import { get, getAll, post } from '../api.js'
-import { checkUnused } from '../crm/campaign-editor.js'
-import { campaignName, friendInWords, isPromised } from '../crm/campaign-words.js'
-import { change } from '../crm/parts.js'
+import { checkUnused } from '../marketing/campaign-editor.js'
+import { campaignName, friendInWords, isPromised } from '../marketing/campaign-words.js'
+import { change } from '../parts/crm.js'
 import { count, money } from '../format.js'
 import { readAmount } from '../parts/amounts.js'
 import { mistake, openForm } from '../parts/form.js'

@@ -2,11 +2,11 @@
 // a month's open items, a list of stores, and HQ's warnings.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
-import { campaignFacts } from '../crm/campaign-words.js'
-import { settingsFacts } from '../crm/provider-words.js'
+import { campaignFacts } from '../marketing/campaign-words.js'
+import { settingsFacts } from '../payments/provider-words.js'
 import { count, moment, money, timeOfDay } from '../format.js'
 import { cardName, isNoCard } from '../members/marks.js'
-import { title } from '../screens/exception-words.js'
+import { title } from '../access/exception-words.js'
 import { entityName, regionName, storeName } from './names.js'
 
 const joined = parts => parts.filter(Boolean).join(' · ')

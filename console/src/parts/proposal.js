@@ -2,7 +2,7 @@
 import { ElButton, html } from '../libraries.js'
 import { said, t, word } from '../language.js'
 import { get, post } from '../api.js'
-import { describeSettings } from '../crm/provider-words.js'
+import { describeSettings } from '../payments/provider-words.js'
 import { count, moment, money, signed } from '../format.js'
 import { isAdmin, may, mayApprove, user } from '../session.js'
 import { notify } from './notify.js'

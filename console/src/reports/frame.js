@@ -10,7 +10,7 @@ import { regionName, storeName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
-import { TransactionsLink } from '../transactions/words.js'
+import { TransactionsLink } from './transactions/words.js'
 import { Filters, change, filterQuery, groupedBy, present } from './filters.js'
 
 export const USUAL_GROUPINGS = ['day', 'week', 'month', 'region', 'store']

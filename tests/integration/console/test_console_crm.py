@@ -185,7 +185,7 @@ class CrmActions(RolesCase):
         self.assertEqual([coupon["in_force"] for coupon in self.call("GET coupons")["items"]], [True])
 
     def test_the_merchant_check_leads_to_the_providers_if_there_is_no_merchant(self):
-        self.run_script("""const { checkMerchant } = await import('/src/crm/merchant-check.js')
+        self.run_script("""const { checkMerchant } = await import('/src/payments/merchant-check.js')
             window.fetch = async (url, ...more) =>
                 String(url).endsWith('/crm/settings') ? Response.json({ items: [] }) : real(url, ...more)
             await checkMerchant()""")
@@ -251,7 +251,7 @@ class CrmActions(RolesCase):
         self.assertEqual(has_key, [[False], [True]])
 
     def test_a_mistake_in_wechat_s_fields_names_them(self):
-        self.run_script("""const { addTemplate } = await import('/src/crm/templates.js')
+        self.run_script("""const { addTemplate } = await import('/src/marketing/templates.js')
             await addTemplate('notice-new-pin')""")
         self.addCleanup(self.click, "Cancel")
         self.click("WeChat")

@@ -19,7 +19,7 @@ TABS = {"approver1": ["Stores and regions", "Import members", "Users", "Quotas",
         "region1": ["Quotas"], "support1": [], "author1": []}
 # Signs in without loading the page again, which is slow, and returns the tabs of Settings.
 TABS_OF = """const [name, password, done] = arguments
-import('/src/session.js').then(session => session.signIn(name, password)).then(() => import('/src/screens/menu.js'))
+import('/src/session.js').then(session => session.signIn(name, password)).then(() => import('/src/menu.js'))
   .then(menu => menu.visibleMenu().find(item => item.icon === 'settings')?.pages.map(page => page.title()) ?? [])
   .then(done, done)"""
 

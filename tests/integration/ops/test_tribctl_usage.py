@@ -351,7 +351,7 @@ class Output(Tribctl):
         self.assertIn("slices_returned", self.ask("store", "list")[0])
 
     def test_chinese_tables_have_words_for_hq_defaults_and_each_kind_of_exception(self):
-        with open(os.path.join(TOP, "console/src/screens/exception-words.js"), encoding="utf-8") as f:
+        with open(os.path.join(TOP, "console/src/access/exception-words.js"), encoding="utf-8") as f:
             kinds = re.findall(r"^  (\w+): ", f.read().split("export function")[0], re.M)
         self.assertCountEqual(kinds, WORDS["exception"])
         row = {"store": "HQ", "entity": "default", "account_type": "default", "ledger_account": "chain_loss",

@@ -1,0 +1,63 @@
+// The button and the dialog by which support refunds a sale onto its card, or to its payer.
+import { ElButton, html } from '../../libraries.js'
+import { t } from '../../language.js'
+import { get, post } from '../../api.js'
+import { money } from '../../format.js'
+import { readAmount } from '../../parts/amounts.js'
+import { mistake, openForm } from '../../parts/form.js'
+import { notifyError } from '../../parts/notify.js'
+import { notifyProposed, whenDone } from '../../parts/proposal.js'
+import { may } from '../../session.js'
+
+async function refund(txn, reload) {
+  const path = `/transactions/${encodeURIComponent(txn)}/refund`
+  const { amount: due, refundable, refunded_to_payer: toPayer } = await get(path)
+  const most = () => t(`最多可退 ${money(refundable)}。`, `At most ${money(refundable)} can be refunded.`)
+  const destination = () =>
+    toPayer
+      ? t(
+          `扫付款码收的款（最多 ${money(toPayer)}）原路退回，其余退到会员卡，`,
+          `Up to ${money(toPayer)} return to the payer’s WeChat Pay or Alipay, the rest goes onto the card, `,
+        )
+      : t('钱退到这张小票的会员卡，', 'The money goes onto this receipt’s card, ')
+  openForm({
+    title: () =>
+      toPayer
+        ? t(`退款：小票 ${txn}`, `Refund receipt ${txn}`)
+        : t(`退款到卡：小票 ${txn}`, `Refund receipt ${txn} onto the card`),
+    effect: () =>
+      destination() +
+      t(
+        '从售出门店的收入中扣除，所得积分按比例扣回。不能撤销。',
+        'and the store that sold loses the revenue. Points are taken back pro rata. This cannot be undone.',
+      ) +
+      whenDone(),
+    fields: [
+      { name: 'amount', label: () => t('退款金额（元）', 'Amount (yuan)'), value: (due / 100).toFixed(2), hint: most },
+    ],
+    async submit({ amount: text, reason }) {
+      const amount = readAmount(text, 'fen')
+      if (amount < 1) throw mistake('退款金额须大于 0。', 'The amount must be above 0.')
+      if (amount > refundable) throw mistake(most(), most())
+      notifyProposed(await post(path, { amount, reason }).finally(reload))
+    },
+  })
+}
+
+/* What the receipt's refunds and cancellations have left of it. */
+const isLeft = ({ amount, related }) => related.reduce((left, other) => left + other.amount, amount) > 0
+
+const hasStorePayment = ({ tenders }) => tenders.some(tender => tender.payment_ref?.startsWith('SP'))
+
+export function RefundButton({ receipt, reload }) {
+  if (receipt.kind !== 'sale' || receipt.is_cancellation || !may('change_cards') || !isLeft(receipt)) return null
+  if (receipt.walk_in)
+    return html`<p class="note">
+      ${t('散客消费没有会员卡，请顾客凭小票到售出门店退款。', 'A walk-in sale has no card. The store that sold refunds it.')}
+    </p>`
+  return html`<p>
+    <${ElButton} type="primary" onClick=${() => refund(receipt.txn, reload).catch(notifyError)}>
+      ${hasStorePayment(receipt) ? t('退款', 'Refund') : t('退款到卡', 'Refund onto the card')}
+    <//>
+  </p>`
+}
