@@ -1,4 +1,4 @@
-# The sample chain in a container: `docker compose up`. docs/guides/install/container.md is the guide.
+# The sample chain in a container: `docker compose up`. docs/guides/start/container.md is the guide.
 services:
   sample:
     build:

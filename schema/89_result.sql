@@ -1,5 +1,5 @@
 -- The accounts of each legal entity: the vouchers for its accounting program, its result and profit, and its assets and
--- liabilities. All separate the output VAT, which no entry posts. docs/guides/reports.md says what is taxable.
+-- liabilities. All separate the output VAT, which no entry posts. docs/guides/owner/reports.md says what is taxable.
 --
 --   trib.posting ─────────┬──> trib.entity_postings() ──┬──> trib.vouchers()
 --   trib.saved_charges() ─┘       trib.vat_rates_in() ──┴──> trib.month_results() <── trib.bill_sum

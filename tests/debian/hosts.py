@@ -19,7 +19,7 @@ GATEWAY = "10.77.0.1"
 
 def guide(heading):
     """The commands under a heading of the guide to the packages."""
-    page = pathlib.Path(TOP, "docs/guides/install/debian.md").read_text("utf-8")
+    page = pathlib.Path(TOP, "docs/guides/operator/debian.md").read_text("utf-8")
     return re.search(rf"^## {heading}\n.*?^```sh\n(.*?)^```", page, re.M | re.S)[1]
 
 

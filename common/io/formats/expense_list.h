@@ -1,5 +1,5 @@
 /* Reads a list of expenses and budgets: a CSV or XLSX file with a row of headings, and one row for
- * each month, store and category. It may be packed. docs/guides/expenses.md describes the columns. */
+ * each month, store and category. It may be packed. docs/guides/finance/expenses.md describes the columns. */
 #ifndef TRIB_IO_EXPENSE_LIST_H
 #define TRIB_IO_EXPENSE_LIST_H
 

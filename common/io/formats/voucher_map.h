@@ -1,5 +1,5 @@
 /* Reads a voucher mapping: a JSON file with the columns and account codes that one accounting
- * program expects. docs/guides/exports.md describes the format. */
+ * program expects. docs/guides/finance/exports.md describes the format. */
 #ifndef TRIB_IO_VOUCHER_MAP_H
 #define TRIB_IO_VOUCHER_MAP_H
 

@@ -1,6 +1,6 @@
 /* Reads and validates a rule file as users write it, with all kinds of rules.
  *
- * The result can be compiled for pricing, or examined for likely mistakes. docs/guides/rules.md describes
+ * The result can be compiled for pricing, or examined for likely mistakes. docs/guides/owner/rules.md describes
  * the file. rules_json.h reads the simpler "plain" sets, with which new stores start.
  *
  *   text, price lists ── rule_file_read() ──> struct rule_file ── rule_file_book() ──> struct rule_book

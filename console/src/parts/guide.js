@@ -3,44 +3,44 @@ import { ElDrawer, h, html, loadMarkdown, ref, shallowReactive, watch } from '..
 import { language, t } from '../language.js'
 import { Icon } from './icons.js'
 
-/* The files of docs/guides, with the paths of the pages that each explains. Other pages have `console`. */
+/* The files of docs/guides, with the paths of the pages that each explains. Other pages have `owner/console`. */
 const GUIDES = {
-  reports: '/reports',
-  transactions: '/transactions',
-  members: '/cards',
-  rules: '/offers /articles',
-  segments: '/stages',
-  campaigns: '/campaigns /follow-ups',
-  messages: '/messages',
-  events: '/integrations',
-  'page/posters': '/brand /posters',
-  'page/tickets': '/tickets',
-  'page/appointments': '/appointments',
-  'page/online-payments': '/payments',
-  'page/renewals': '/renewals',
-  region: '/stores',
-  stock: '/stock',
-  days: '/days /shifts',
-  bills: '/bills /merchants',
-  expenses: '/expenses /balances',
-  custody: '/liability /custody',
-  settlement: '/settlements',
-  exports: '/vouchers',
-  months: '/books-check',
-  admin: '/exceptions',
-  users: '/approvals /security',
-  settings: '/store-settings /users /log /doctor',
-  import: '/import',
-  quotas: '/quotas',
-  'install/upgrades': '/upgrades',
-  'payments/providers': '/providers',
-  'payments/refunds': '/refunds',
-  alerts: '/alerts',
+  'cashier/appointments': '/appointments',
+  'cashier/members': '/cards',
+  'cashier/tickets': '/tickets',
+  'developer/events': '/integrations',
+  'finance/bills': '/bills /merchants',
+  'finance/custody': '/liability /custody',
+  'finance/days': '/days /shifts',
+  'finance/expenses': '/expenses /balances',
+  'finance/exports': '/vouchers',
+  'finance/months': '/books-check',
+  'finance/refunds': '/refunds',
+  'finance/settlement': '/settlements',
+  'finance/transactions': '/transactions',
+  'operator/admin': '/exceptions',
+  'operator/alerts': '/alerts',
+  'operator/import': '/import',
+  'operator/messages': '/messages',
+  'operator/online-payments': '/payments',
+  'operator/providers': '/providers',
+  'operator/quotas': '/quotas',
+  'operator/renewals': '/renewals',
+  'operator/settings': '/store-settings /users /log /doctor',
+  'operator/upgrades': '/upgrades',
+  'operator/users': '/approvals /security',
+  'owner/campaigns': '/campaigns /follow-ups',
+  'owner/posters': '/brand /posters',
+  'owner/region': '/stores',
+  'owner/reports': '/reports',
+  'owner/rules': '/offers /articles',
+  'owner/segments': '/stages',
+  'owner/stock': '/stock',
 }
 
 function addressOf(path) {
   const page = '/' + path.split('/')[1]
-  const name = Object.keys(GUIDES).find(guide => GUIDES[guide].split(' ').includes(page)) ?? 'console'
+  const name = Object.keys(GUIDES).find(guide => GUIDES[guide].split(' ').includes(page)) ?? 'owner/console'
   return new URL(`docs/guides/${name}${t('.zh-CN', '')}.md`, location.href)
 }
 

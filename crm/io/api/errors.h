@@ -118,8 +118,8 @@
 	  "This campaign needs a marketing template. Only expiry and orders without a reward, follow-up or " \
 	  "survey may use a service template.") \
 	X("campaign_lacks_parameter", 400, \
-	  "该活动无法提供模板的这个参数，参数说明见 " DOCS "guides/campaigns.zh-CN.md。", \
-	  "The campaign cannot supply this parameter of the template. See " DOCS "guides/campaigns.md.") \
+	  "该活动无法提供模板的这个参数，参数说明见 " DOCS "guides/owner/campaigns.zh-CN.md。", \
+	  "The campaign cannot supply this parameter of the template. See " DOCS "guides/owner/campaigns.md.") \
 	X("logo_too_large", 400, \
 	  "标志不能超过 16 KB。在管理后台上传，图片会自动缩小。", \
 	  "A logo has at most 16 KB. Choose the picture in the console, which makes it smaller.") \

@@ -126,10 +126,10 @@ static int segment_tag(struct ctl *ctl, const struct args *args)
 
 #define CONDITIONS_EN                                                                                       \
 	"CONDITIONS is a JSON object, such as '{\"stage\": [\"at_risk\"], \"spend\": {\"min\": 20000}}'.\n" \
-	"Its money is in fen. All conditions are in\n" DOCS "guides/segments.md"
+	"Its money is in fen. All conditions are in\n" DOCS "guides/owner/segments.md"
 #define CONDITIONS_ZH                                                                               \
 	"CONDITIONS 是 JSON 对象，如 '{\"stage\": [\"at_risk\"], \"spend\": {\"min\": 20000}}'。\n" \
-	"其中金额的单位是分。全部条件见\n" DOCS "guides/segments.zh-CN.md"
+	"其中金额的单位是分。全部条件见\n" DOCS "guides/owner/segments.zh-CN.md"
 
 const struct command segment_commands[] = {
 	{ .verb = { "stages", segment_stages },

@@ -25,8 +25,8 @@ def citus_is_installed():
 def require_citus():
     """Raise ChainError if Citus is not installed."""
     if not citus_is_installed():
-        raise ChainError(tr("Citus is not installed; see docs/guides/scale/archive.md",
-                            "未安装 Citus，请参阅 docs/guides/scale/archive.zh-CN.md"))
+        raise ChainError(tr("Citus is not installed; see docs/guides/operator/archive.md",
+                            "未安装 Citus，请参阅 docs/guides/operator/archive.zh-CN.md"))
 
 
 def folders_in(directory):

@@ -1,4 +1,4 @@
-/* Warns when the chain has used 80 % of one of its limits, for doctor.c. docs/guides/scale/limits.md
+/* Warns when the chain has used 80 % of one of its limits, for doctor.c. docs/guides/operator/limits.md
  * lists them. */
 #include <stdio.h>
 

@@ -1,4 +1,4 @@
-/* Checks that a campaign's terms fit together. docs/guides/campaigns.md describes each field. */
+/* Checks that a campaign's terms fit together. docs/guides/owner/campaigns.md describes each field. */
 #ifndef TRIB_HQ_CAMPAIGN_TERMS_H
 #define TRIB_HQ_CAMPAIGN_TERMS_H
 

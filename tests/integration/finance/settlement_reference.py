@@ -1,4 +1,4 @@
-"""The settlement a second time, by SQL over the entries' bytes. It follows docs/guides/settlement.md, and uses
+"""The settlement a second time, by SQL over the entries' bytes. It follows docs/guides/finance/settlement.md, and uses
 neither the postings nor HQ's functions for them. It knows sales, refunds, refunds of top-ups and their
 reversals, but not what HQ itself books: losses, write-offs and adjustments.
 

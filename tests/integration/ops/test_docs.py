@@ -47,13 +47,13 @@ ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md", "do
              if os.path.exists(os.path.join(TOP, path))]
 
 # Pages that change the machine they are followed on.
-INSTALLING = {"docs/guides/admin.md", "docs/guides/install/source.md", "docs/runbooks/lost-machine.md"}
+INSTALLING = {"docs/guides/operator/admin.md", "docs/guides/operator/source.md", "docs/runbooks/lost-machine.md"}
 
 # Pages whose commands need the packages or the image. tests/debian tests these.
-PACKAGED = {"docs/guides/install/debian.md", "docs/guides/install/container.md"}
+PACKAGED = {"docs/guides/operator/debian.md", "docs/guides/start/container.md"}
 
 # This page needs three machines. test_three_machines.py follows it.
-FAILOVER = "docs/guides/scale/failover.md"
+FAILOVER = "docs/guides/operator/failover.md"
 
 
 def translation_of(path):
@@ -113,7 +113,7 @@ class Languages(unittest.TestCase):
         said = [e["value"]["error"]["message"] for e in parts["examples"].values()
                 if "error" in e["value"]]
         said += [m for s in parts["schemas"].values() for m in s.get("x-other-messages", [])]
-        for path, language in (("docs/guides/store.md", "en"), ("docs/guides/store.zh-CN.md", "zh")):
+        for path, language in (("docs/guides/cashier/store.md", "en"), ("docs/guides/cashier/store.zh-CN.md", "zh")):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 quoted = re.findall(r"^\| ([^|]+[.。]) \|", f.read(), re.M)
             self.assertEqual(len(quoted), 22)

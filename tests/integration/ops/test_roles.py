@@ -815,7 +815,7 @@ class Roles(HqCase):
         for page, table in (("admin.md", markdown(ROLES, [[en, *words] for en, _, words in rows])),
                             ("admin.zh-CN.md", markdown(ROLES.values(),
                                                         [[zh, *map(WORDS.get, words)] for _, zh, words in rows]))):
-            path = pathlib.Path(TOP, "docs/guides", page)
+            path = pathlib.Path(TOP, "docs/guides/operator", page)
             text = path.read_text("utf-8")
             right = re.sub(r"(?<=test_roles.py -->\n\n)(\|.*\n)+", table, text)
             if os.environ.get("TRIB_WRITE_ROLES"):

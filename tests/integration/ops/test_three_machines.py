@@ -19,7 +19,7 @@ import pages
 from harness import TOP, wait_until
 from machine import Machine
 
-GUIDE = pathlib.Path(TOP, "docs/guides/scale/failover.md")
+GUIDE = pathlib.Path(TOP, "docs/guides/operator/failover.md")
 ADDRESSES = {"hq1": "192.0.2.11", "hq2": "192.0.2.12", "hq3": "192.0.2.13"}
 PATRONICTL = "patronictl -c /etc/patroni/config.yml"
 PREAMBLE = """set -eo pipefail

@@ -134,7 +134,7 @@ class Usage(Tribctl):
 
     def test_the_console_s_guide_names_each_command_s_page_or_why_it_has_none(self):
         for guide in ("console.md", "console.zh-CN.md"):
-            with open(os.path.join(TOP, "docs/guides", guide), encoding="utf-8") as f:
+            with open(os.path.join(TOP, "docs/guides/owner", guide), encoding="utf-8") as f:
                 table = f.read().split("\n| `tribctl` |")[1].split("\n\n")[0]
 
             cells = re.findall(r"^\| (`[^|]+`) \| [^|]+ \|$", table, re.M)

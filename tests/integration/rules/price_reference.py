@@ -1,4 +1,4 @@
-"""What a receipt costs, worked out slowly and plainly from docs/guides/rules.md, to compare tribctl with.
+"""What a receipt costs, worked out slowly and plainly from docs/guides/owner/rules.md, to compare tribctl with.
 
 It knows nothing of common/core/pricing: it tries every rule, deals pieces one by one, and calculates
 with fractions. `price(rules, receipt, lists)` answers like `tribctl rules price -o json`; lists has the

@@ -35,7 +35,7 @@ class Chosen(unittest.TestCase):
         self.assertLessEqual({"account", "ingest", "store_journal", "sim_seeds"}, unit)
 
     def test_a_page_breaks_no_c_test(self):
-        self.assertEqual(self.chosen("docs/guides/store.md"), set())
+        self.assertEqual(self.chosen("docs/guides/cashier/store.md"), set())
 
     def test_a_stored_input_breaks_its_fuzz_target(self):
         self.assertEqual(self.chosen("tests/fuzz/corpus/rules.ar"), {"fuzz_rules"})

@@ -86,11 +86,11 @@ class Document(unittest.TestCase):
 
 
 class Guide(Case):
-    """docs/guides/till.md and its Chinese translation against the contract."""
+    """docs/guides/developer/till.md and its Chinese translation against the contract."""
 
     ROW = re.compile(r"^\| (\d+) \| `(\w+)` \| (\S+) \| (.*?) \| .+ \|$", re.M)
-    TEXTS = (("docs/guides/till.md", "en", {True: "yes", False: "no"}),
-             ("docs/guides/till.zh-CN.md", "zh", {True: "是", False: "否"}))
+    TEXTS = (("docs/guides/developer/till.md", "en", {True: "yes", False: "no"}),
+             ("docs/guides/developer/till.zh-CN.md", "zh", {True: "是", False: "否"}))
 
     def errors(self):
         """{code: (lowest status, error)} of the contract's examples, and of two wrong requests."""

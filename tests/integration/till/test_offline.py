@@ -1,5 +1,5 @@
 """Shows what a store does while it is offline for days: one test for each row of the table in
-docs/guides/till.md.
+docs/guides/developer/till.md.
 
 A test's name begins with the id of its row. libfaketime makes the days pass: the store's host is
 restarted each day, as if it were switched off at night.
@@ -18,7 +18,7 @@ from clock_host import CHINA, ahead
 from harness import TOP, Chain, http as call, wait_until
 from store_case import Store
 
-DOCS = ("docs/guides/till.md", "docs/guides/till.zh-CN.md")
+DOCS = ("docs/guides/developer/till.md", "docs/guides/developer/till.zh-CN.md")
 ROW = re.compile(r"^\| (C[0-9]+) \|", re.M)
 
 

@@ -1,5 +1,5 @@
 // The form that says which column of an export is what, and what its stores, tiers and statuses are called here. It
-// edits the mapping that HQ has proposed; docs/guides/import.md describes its keys.
+// edits the mapping that HQ has proposed; docs/guides/operator/import.md describes its keys.
 import { html } from '../../libraries.js'
 import { t } from '../../language.js'
 import { Choice } from '../../finance/inputs.js'
