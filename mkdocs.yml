@@ -1,4 +1,4 @@
-# The documentation as a web site: deploy/site. docs/internals/site.md has the design.
+# The documentation as a web site: deploy/site. docs/internals/project/site.md has the design.
 site_name: Tributary 百川归海
 site_dir: build/site
 use_directory_urls: false

@@ -1,4 +1,4 @@
-"""The hooks with which MkDocs makes the site of mkdocs.yml. docs/internals/site.md has the design."""
+"""The hooks with which MkDocs makes the site of mkdocs.yml. docs/internals/project/site.md has the design."""
 
 import hashlib
 import json
@@ -111,7 +111,7 @@ def on_config(config):
                                    "schema/README.md"]}]},
         {"中文": [{"百川归海": "README.zh-CN.md"}, {"文档目录": "docs/README.zh-CN.md"},
                 *sections_of("docs/README.zh-CN.md"), {"安全说明": "SECURITY.zh-CN.md"},
-                "docs/internals/benchmarks.zh-CN.md"]}]
+                "docs/internals/project/benchmarks.zh-CN.md"]}]
 
 
 def on_files(files, config):

@@ -160,7 +160,7 @@ CREATE TABLE trib.incarnation (
 	announced_upgrade bigint,      -- the target in its last settings
 	PRIMARY KEY (store, incarnation)
 ) WITH (autovacuum_analyze_scale_factor = 10);
--- docs/internals/schema.md explains this, and the rare ANALYZE.
+-- docs/internals/project/schema.md explains this, and the rare ANALYZE.
 ALTER TABLE trib.incarnation
 	ALTER certificate SET STATISTICS 0, ALTER sign_key SET STATISTICS 0, ALTER curve_key SET STATISTICS 0,
 	ALTER booked_head SET STATISTICS 0, ALTER down_head SET STATISTICS 0;

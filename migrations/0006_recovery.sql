@@ -149,7 +149,7 @@ CREATE TABLE trib.backup (
 );
 INSERT INTO trib.backup (tool) VALUES ('restic'), ('barman');
 
--- What two trib-hq that share these books record for each other (docs/internals/scale/failover.md). Its one row is not
+-- What two trib-hq that share these books record for each other (docs/internals/operation/failover.md). Its one row is not
 -- in trib.chain, because it exists before the books do.
 CREATE TABLE trib.failover (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),

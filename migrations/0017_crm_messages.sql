@@ -1,4 +1,4 @@
--- trib-crm's active instance, its webhooks and its messages to members. docs/internals/crm.md has the design.
+-- trib-crm's active instance, its webhooks and its messages to members. docs/internals/marketing/crm.md has the design.
 
 -- The connection of the trib-crm that is active. It has one row; see crm.take_turn().
 CREATE TABLE crm.instance (
@@ -21,7 +21,7 @@ CREATE TABLE crm.settings_copy (
 	sealed text NOT NULL
 );
 
--- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
+-- Readers of the event feed, and webhook endpoints. docs/internals/marketing/events.md has the design.
 CREATE TABLE crm.reader (
 	name text PRIMARY KEY,
 	id uuid NOT NULL UNIQUE DEFAULT gen_random_uuid(), -- a name may be used again, and an id never is

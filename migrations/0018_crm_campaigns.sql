@@ -1,4 +1,4 @@
--- What trib-crm derives from the books (docs/internals/crm/statistics.md), and the campaigns that use it
+-- What trib-crm derives from the books (docs/internals/marketing/statistics.md), and the campaigns that use it
 -- (schema/crm/55_campaigns.sql).
 
 -- Consecutive entries of one journal.

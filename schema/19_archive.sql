@@ -1,4 +1,4 @@
--- The archive: a second database for the packed logs of old months. docs/internals/scale/archive.md has the design.
+-- The archive: a second database for the packed logs of old months. docs/internals/ledger/archive.md has the design.
 -- `tribctl archive setup` attaches it as the foreign tables of the schema trib_archive. Only this file names them.
 --
 --   a packed row ──trib.copy_row()──> copied ──the archive's backup──> trib.archive_row() ──> archived

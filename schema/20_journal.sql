@@ -248,7 +248,7 @@ SET client_min_messages = error AS $$
 $$;
 
 -- Packing the logs of past days. trib-hq's writer calls trib.pack_logs() again and again; each call is one transaction
--- of bounded size. docs/internals/books.md has the design.
+-- of bounded size. docs/internals/ledger/books.md has the design.
 --
 --   trib.journal      ──trib.pack_journal()───> trib.journal           small rows are joined
 --   trib.down_log     ──trib.pack_down_log()──> trib.packed_down_log   one head and signature for many messages

@@ -3,7 +3,7 @@
 -- A large rule set is stored in parts, each named by its SHA-256. The `top` of a rule set names the parts of its
 -- index, and the index names the parts of its source: see common/io/rules/rule_source.h.
 --
--- The tier review follows ingest. docs/internals/pricing.md has the design.
+-- The tier review follows ingest. docs/internals/offers/pricing.md has the design.
 --
 --   bookings ─────────────────────┬──update_tier_histories()──> tier_history ──┐
 --   receipt ──> tier_correction ──┘             │                              v

@@ -1,5 +1,5 @@
 -- PINs. HQ checks the PINs that are typed where no verifier is, and counts the wrong PINs of all stores. The tag of
--- a member code is a one-time PIN; docs/internals/crm/member-codes.md has its design.
+-- a member code is a one-time PIN; docs/internals/members/member-codes.md has its design.
 --
 -- Invariants
 --   B50  An account has a PIN as soon as any entry that opens it has one, and the first PIN stays.

@@ -1,4 +1,4 @@
--- The stores' staff, for the counter. docs/internals/counter.md has the design.
+-- The stores' staff, for the counter. docs/internals/stores/counter.md has the design.
 
 -- Returns an employee as HQ's API shows them.
 CREATE OR REPLACE FUNCTION trib.staff_json(e trib.staff) RETURNS json LANGUAGE sql STABLE AS $$

@@ -1,4 +1,4 @@
--- Keeps each store's stock (CT10). docs/internals/counter.md has the design.
+-- Keeps each store's stock (CT10). docs/internals/stores/counter.md has the design.
 --
 --   trib.add_to_reports() ──> trib.add_stock() ──> trib.stock_movement ──> trib.stock_level ──> book.stock
 --   the rules in force ─────> trib.article ─────────────────────────────────────────────────────┘

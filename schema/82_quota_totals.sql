@@ -1,5 +1,5 @@
 -- Watches each store's daily totals (IC5): the quotas `issued`, `paid_out`, `points_earned`, `points_debt`,
--- `subsidies` and `unverifiable`. Ingest does no work for them. docs/internals/quotas.md has the design.
+-- `subsidies` and `unverifiable`. Ingest does no work for them. docs/internals/access/quotas.md has the design.
 --
 --   the entries after trib.quota_cursor ──> the days that they have changed ──> how much each total has grown
 --                                                                           ──> trib.quota_day ──> trib.quota_alert()

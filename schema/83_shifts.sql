@@ -1,4 +1,4 @@
--- The counters' shifts. docs/internals/counter.md has the design, and common/core/ledger/shift.h the arithmetic.
+-- The counters' shifts. docs/internals/stores/counter.md has the design, and common/core/ledger/shift.h the arithmetic.
 
 -- Saves the rows `shift` and `shift_cash` of report_rows.h. They may come in any order: the entries of a host's wrong
 -- branch may be summed before the opening that they name.

@@ -1,4 +1,4 @@
--- Keeps the sums behind the reports. docs/internals/reports.md has the design.
+-- Keeps the sums behind the reports. docs/internals/reports/reports.md has the design.
 --
 --   trib.report_entries() ──> trib-hq folds them into rows ──> trib.add_to_reports() ──> trib.report_sum, and the other
 --                                                                                        tables of trib.clear_reports()

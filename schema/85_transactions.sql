@@ -1,5 +1,5 @@
 -- Finding transactions, which are the booked entries of orders and of their cancellations.
--- docs/internals/transactions.md has the design.
+-- docs/internals/reports/transactions.md has the design.
 --
 -- The kinds are 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 39 points_redeemed and 51 reversal.
 --

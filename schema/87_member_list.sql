@@ -1,5 +1,5 @@
 -- The list of members. Its usual order reads the books. To sort or filter by the balance or the last sale, it reads
--- trib.saved_member, which the worker of the reports' sums keeps. docs/internals/members.md has the design.
+-- trib.saved_member, which the worker of the reports' sums keeps. docs/internals/members/members.md has the design.
 --
 -- A member is an account that is not merged into another one, together with the accounts that are merged into it.
 -- PostgreSQL inlines the SQL functions of this file. The others force custom plans, so the planner drops the conditions

@@ -1,4 +1,4 @@
--- Compares the booked discounts with the promotions' budgets. docs/internals/entitlements.md has the design.
+-- Compares the booked discounts with the promotions' budgets. docs/internals/offers/entitlements.md has the design.
 
 -- What each incarnation has given under a budget, by day and by month: the topic `budget` of report_rows.h. The CASEs
 -- keep the planner from casting the items of other topics.

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """Keeps tests/passed, which says when each part of the suite last passed, and runs the oldest parts.
-tests/run calls it. docs/internals/testing.md has the design."""
+tests/run calls it. docs/internals/project/testing.md has the design."""
 
 import argparse
 import contextlib

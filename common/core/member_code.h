@@ -4,7 +4,7 @@
  *    2     39       7        8                8               digits
  *
  * A code names an account. A right tag also makes it a one-time PIN; common/io/member/code_tag.h
- * computes the tags. docs/internals/crm/member-codes.md has the design, and its invariants. */
+ * computes the tags. docs/internals/members/member-codes.md has the design, and its invariants. */
 #ifndef TRIB_CORE_MEMBER_CODE_H
 #define TRIB_CORE_MEMBER_CODE_H
 

@@ -9,7 +9,7 @@
  *   reason=crashed
  *
  * After a rollback, a later release may have written the file. So the reader ignores other keys,
- * and accepts any word as a reason. See docs/internals/release/upgrades.md.
+ * and accepts any word as a reason. See docs/internals/operation/upgrades.md.
  */
 #ifndef TRIB_IO_UPGRADE_STATUS_H
 #define TRIB_IO_UPGRADE_STATUS_H

@@ -1,4 +1,4 @@
-/* The names that users see for codes, from api/words.json. See docs/internals/console.md. */
+/* The names that users see for codes, from api/words.json. See docs/internals/project/console.md. */
 #ifndef TRIB_IO_WORDS_H
 #define TRIB_IO_WORDS_H
 

@@ -1,4 +1,4 @@
-/* Decides what a subscription does next. docs/internals/crm/renewals.md has the design.
+/* Decides what a subscription does next. docs/internals/payments/renewals.md has the design.
  *
  * L is the last day that the books show as paid, and F the day of the first attempt:
  *

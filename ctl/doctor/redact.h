@@ -2,7 +2,7 @@
  *
  * Each function keeps only what it knows to be harmless, and writes "[removed]" for the rest. So a
  * new log field or configuration key is left out until somebody lists it in redact.c.
- * docs/internals/release/support-bundle.md has the design. */
+ * docs/internals/operation/support-bundle.md has the design. */
 #ifndef TRIB_CTL_REDACT_H
 #define TRIB_CTL_REDACT_H
 

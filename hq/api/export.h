@@ -3,7 +3,7 @@
  *   connect ──> a thread reads row after row, and writes the sheets ──> the loop sends the file
  *
  * The statement runs on a connection of its own, and sees what api_reader() would let the caller
- * see. It reads the replica if that is usable. docs/internals/exports.md has the design. */
+ * see. It reads the replica if that is usable. docs/internals/reports/exports.md has the design. */
 #ifndef TRIB_HQ_EXPORT_H
 #define TRIB_HQ_EXPORT_H
 

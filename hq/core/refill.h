@@ -1,5 +1,5 @@
 /* Chooses an account's usual store, and decides its refills: grants without a want, by which the
- * account can pay in that store while it is offline. docs/internals/moving-value.md has the reasons.
+ * account can pay in that store while it is offline. docs/internals/ledger/moving-value.md has the reasons.
  *
  *   booked entries, in order ──usual_fold()──> the usual store
  *            └──refill_is_caused_by()──> a refill is due ──refill_decide()──> a grant, or none

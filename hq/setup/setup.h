@@ -1,4 +1,4 @@
-/* `trib-hq setup`: sets up a new chain on this machine. docs/internals/release/setup.md has the design. */
+/* `trib-hq setup`: sets up a new chain on this machine. docs/internals/operation/setup.md has the design. */
 #ifndef TRIB_HQ_SETUP_H
 #define TRIB_HQ_SETUP_H
 

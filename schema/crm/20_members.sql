@@ -1,4 +1,4 @@
--- Members' figures, risks and stages, and the segments that select by them. docs/internals/crm/statistics.md has the
+-- Members' figures, risks and stages, and the segments that select by them. docs/internals/marketing/statistics.md has the
 -- design.
 --
 -- Invariants

@@ -1,5 +1,5 @@
 -- The follower, which reads the journals into events, visits and members' figures. trib-crm calls crm.follow() again
--- and again; each call is one transaction of bounded size. docs/internals/crm/statistics.md has the design.
+-- and again; each call is one transaction of bounded size. docs/internals/marketing/statistics.md has the design.
 --
 --   new ──> loading ──> counting ──> fitting ──> staging ──> following
 --              ^                        ^                        │

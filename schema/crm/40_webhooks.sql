@@ -1,4 +1,4 @@
--- The event feed, and the delivery of events to webhook endpoints. docs/internals/crm/events.md has the design.
+-- The event feed, and the delivery of events to webhook endpoints. docs/internals/marketing/events.md has the design.
 --
 --   crm.event ──crm.queue_deliveries()──> crm.outbox ──crm.claim_deliveries()──> trib-crm ──> endpoint
 --                                             ^                                     │

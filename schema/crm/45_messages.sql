@@ -1,6 +1,6 @@
 -- Messages to members: which are due, which may be sent, and what each outcome leads to. trib-crm's sender calls these
 -- functions, and passes its own time as `at`. Its sessions have the chain's time zone.
--- docs/internals/crm/messages.md has the design.
+-- docs/internals/marketing/messages.md has the design.
 --
 --   queued ──claim──> sending ──> sent | failed | unknown
 --     │ ^────────────────┘ a definite refusal, or a required message without a response

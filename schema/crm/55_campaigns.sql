@@ -1,4 +1,4 @@
--- Campaigns: who is enrolled, and what they get. docs/internals/crm/campaigns.md has the design. trib-crm calls
+-- Campaigns: who is enrolled, and what they get. docs/internals/marketing/campaigns.md has the design. trib-crm calls
 -- crm.next_campaign_work(), makes the call to HQ that it returns, and passes the answer to the function on the right.
 --
 --   search ──> candidates ──contacts──> crm.enrol() ──rewards──> crm.note_rewards() ──> messages and follow-ups

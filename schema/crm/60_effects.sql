@@ -1,4 +1,4 @@
--- What a campaign would reach, and what it has achieved. docs/internals/crm/campaigns.md has the design.
+-- What a campaign would reach, and what it has achieved. docs/internals/marketing/campaigns.md has the design.
 --
 -- Invariants
 --   CR13 The effect compares everybody's first enrolment, delivered or not, over the 30 days after its day. An interval

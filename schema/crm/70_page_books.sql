@@ -1,6 +1,6 @@
 -- What the member's page needs of the books: functions of `trib` for HQ, and functions of `book` for trib-crm. Each of
 -- the latter is SECURITY DEFINER, and returns nothing unless the login sees the whole chain (B12).
--- docs/internals/crm/page.md has the design.
+-- docs/internals/service/page.md has the design.
 
 -- Counts a guess at an account against `page_guesses`, before anything is compared. An account takes 10 wrong guesses a
 -- day, whatever trib-crm does (CR1). They do not lock the PIN at the tills, because a number's new owner could

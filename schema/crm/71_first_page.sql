@@ -1,6 +1,6 @@
 -- What the first page and "Me" show besides the member's holdings. The first page is most of the traffic, so its
 -- functions are PL/pgSQL, which keeps its plans, and find their rows by keys.
--- docs/internals/crm/page.md has the design.
+-- docs/internals/service/page.md has the design.
 
 -- Returns `home_store`, the names of an account's home as {"zh", "en"} unless that is ONLINE or closed, and
 -- `record_version`, which changes with the member's record. `no + 0` keeps the planner from reading all later changes.

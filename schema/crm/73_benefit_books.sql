@@ -1,5 +1,5 @@
 -- What the member's page needs to say what each thing gives. Each function is SECURITY DEFINER, and returns nothing
--- unless the login sees the whole chain (B12). docs/internals/crm/benefits.md has the design.
+-- unless the login sees the whole chain (B12). docs/internals/service/benefits.md has the design.
 
 -- Returns the source of a rule set, or null. It has coupons' public codes, so it is not in `book`, which reports read.
 CREATE OR REPLACE FUNCTION crm.rule_source(of_version bigint)

@@ -1,4 +1,4 @@
--- The stores as members see them. docs/internals/crm/posters.md has the design.
+-- The stores as members see them. docs/internals/service/posters.md has the design.
 
 -- Returns the stores that have had a host, except ONLINE; or only the one with the code `of`, unless that is null. A
 -- store that waits for its next host is open. Returns nothing unless the login sees the whole chain (B12).

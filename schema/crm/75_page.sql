@@ -1,5 +1,5 @@
 -- Codes and sessions of the member's page. trib-crm passes its own time as `at`, and a keyed hash for each
--- number, address, code and cookie. docs/internals/crm/page.md has the design.
+-- number, address, code and cookie. docs/internals/service/page.md has the design.
 --
 --   ──the right code──> a session of the number ──the PIN or digits, or an earlier sign-in──> of an account
 --

@@ -1,5 +1,5 @@
 -- Welcome coupons and referrals: the campaigns whose reward the member's page promises.
--- docs/internals/crm/campaigns.md has the design. `number` is the keyed hash of a phone number.
+-- docs/internals/marketing/campaigns.md has the design. `number` is the keyed hash of a phone number.
 --
 --   crm.note_referral_code() ──> crm.sign_in() ──> crm.joiner ──at once──> crm.enrol_joiners() ──> due enrolments
 --                                                      └─────each day──> crm.enrol_referrers() ──────^

@@ -1,5 +1,5 @@
 -- Tickets and surveys. `at` is trib-crm's time, `sealed` an encrypted text, and `its_digest` the keyed hash of that
--- text. docs/internals/crm/tickets.md has the design.
+-- text. docs/internals/service/tickets.md has the design.
 --
 --   open ──a user replies──> answered ──the member writes──> open;   a user closes either one, for good
 

@@ -1,4 +1,4 @@
--- A store's reception page. docs/internals/crm/reception.md has the design. `revoked` has the ids of the devices that
+-- A store's reception page. docs/internals/service/reception.md has the design. `revoked` has the ids of the devices that
 -- users have revoked, because a restore may bring their rows back.
 --
 -- Invariants

@@ -1,4 +1,4 @@
--- Store payments: the rows of crm.payment that have a `node`. docs/internals/crm/store-payments.md has the design.
+-- Store payments: the rows of crm.payment that have a `node`. docs/internals/payments/store-payments.md has the design.
 --
 --   created ──the charge or a query──> paid ──the books use it──> credited
 --      │ a query finds it unpaid        ^ └──a void──> refunding ──> refunded

@@ -1,5 +1,5 @@
 -- Subscriptions and their attempts. crm/core/renewal.h decides, and these functions read its state and carry its
--- decisions out. docs/internals/crm/renewals.md has the design.
+-- decisions out. docs/internals/payments/renewals.md has the design.
 --
 --   pending ──the gateway confirms──> active ──> ended
 --      └───────────────────────────────────────────^

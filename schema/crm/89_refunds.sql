@@ -1,5 +1,5 @@
 -- Gateway refunds: of online payments, of voided store payments, and of the payouts that the books have of store
--- payments. docs/internals/crm/refunds.md has the design.
+-- payments. docs/internals/payments/refunds.md has the design.
 --
 --   invalid <── new ──> requested ──> accepted ──> refunded
 --              │ ^ ^      │  ^          │  │          ^

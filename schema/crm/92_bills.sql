@@ -1,4 +1,4 @@
--- Which bills trib-crm fetches from the gateways. docs/internals/crm/bills.md has the design.
+-- Which bills trib-crm fetches from the gateways. docs/internals/payments/bills.md has the design.
 --
 -- The work follows from the bills that HQ lacks, so an outage, a restore and a withdrawal need no code of their own.
 -- These functions use the database's clock, as HQ does when it accepts or misses a bill. `merchants` is a JSON array of

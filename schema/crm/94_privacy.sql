@@ -1,5 +1,5 @@
 -- The privacy notice, and the erasure of idle members. HQ calls these functions, but some read the tables of `crm`.
--- docs/internals/members.md has the design.
+-- docs/internals/members/members.md has the design.
 
 -- Returns one of the chain's own notices, as common/io/member/privacy_notice.h has it; or null.
 CREATE OR REPLACE FUNCTION trib.notice_json(of integer) RETURNS json LANGUAGE sql STABLE AS $$

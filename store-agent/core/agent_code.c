@@ -6,7 +6,7 @@
  *                └─> a want with HQ's tag ──> accepted, or a grant ──^
  *                                       └───> anything else ──────> pin_required
  *
- * docs/internals/crm/member-codes.md has the reasons. */
+ * docs/internals/members/member-codes.md has the reasons. */
 #include <string.h>
 
 #include "common/core/ledger/sold.h"

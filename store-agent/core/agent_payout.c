@@ -1,5 +1,5 @@
 /* Judges who may pay money out, or take stored value back; called by agent_refund.c, agent_decide.c
- * and agent_cancel.c. docs/internals/store-agent.md has the reasons.
+ * and agent_cancel.c. docs/internals/stores/store-agent.md has the reasons.
  *
  *   order                                              needs
  *   refund of a top-up, of store credit,

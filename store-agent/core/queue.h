@@ -1,7 +1,7 @@
 /* Defines a queued order, and decides whether a store may queue one.
  *
  * A store that cannot reach a card's value may accept the order at its own risk, and have it paid later.
- * docs/internals/offline/queued-orders.md has the reasons.
+ * docs/internals/ledger/queued-orders.md has the reasons.
  *
  *   a sale with `queue` ──> QUEUED ── the card cannot pay ──> REFUSED
  *                             │                                  │

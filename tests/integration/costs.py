@@ -8,7 +8,7 @@ import pathlib
 FILE = pathlib.Path(__file__).with_name("costs")
 MARKS = ("quick", "slow", "extended")
 SETS = {"quick": MARKS[:1], "ci": MARKS[:2], "all": MARKS}
-BUDGET_SECONDS = {"quick": 720, "ci": 2800}  # never raise them; docs/internals/testing.md says how to make room
+BUDGET_SECONDS = {"quick": 720, "ci": 2800}  # never raise them; docs/internals/project/testing.md says how to make room
 NOISE_SECONDS = 5  # such as the template database, which the first class of a run creates
 HEADING = f"""\
 # The number of tests in each class, and their CPU seconds. `tests/integration/run.py --record NAME` writes the lines.

@@ -1,5 +1,5 @@
 """Decides which skipped tests count as failures, and which failed classes are only flaky.
-docs/internals/testing.md has the rules. A test is a dictionary as conftest.py writes it."""
+docs/internals/project/testing.md has the rules. A test is a dictionary as conftest.py writes it."""
 
 import datetime
 import os

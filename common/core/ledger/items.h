@@ -2,7 +2,7 @@
  *
  * A package is a lot of value whose terms have an item. Its principal is what was paid, and its bonus is
  * the rest of the list price of all uses. So it is booked, moved, settled and refunded like any other
- * lot. A coupon is a lot of one use: see till/coupon.h. docs/internals/entitlements.md gives the reasons.
+ * lot. A coupon is a lot of one use: see till/coupon.h. docs/internals/offers/entitlements.md gives the reasons.
  *
  * Invariants
  *   EN1  A lot with an item pays only for that item, and is never part of the account's balance. It is

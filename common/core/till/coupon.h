@@ -1,7 +1,7 @@
 /* Decides who gets a counted coupon, and which coupons a sale takes.
  *
  * A promotion with `issue` gives its discount only for a coupon: a lot of one use whose item is the rule's
- * id (items.h). Only HQ issues coupons, so only HQ counts them. docs/internals/entitlements.md gives the
+ * id (items.h). Only HQ issues coupons, so only HQ counts them. docs/internals/offers/entitlements.md gives the
  * reasons.
  *
  *   HQ: coupon_judge() ──> pool ──grant──> store ──sale──> used ──last refund──> store

@@ -3,7 +3,7 @@
  *   target from HQ ──due──> DATA/upgrade-request ──> trib-upgrade ──> status file ──> report to HQ
  *
  * The file DATA/upgrade-state has what must survive a restart and a rollback. The design is in
- * docs/internals/release/fleet.md.
+ * docs/internals/operation/fleet.md.
  *
  * Invariants
  *   UR1 The request exists only while the target is due, and is above the running version or on

@@ -1,6 +1,6 @@
 /* Keeps a daemon's listening sockets open while the daemon restarts. systemd's file descriptor store
  * holds a copy of each, and the kernel queues new connections until the next process accepts them.
- * docs/internals/release/restarts.md has the design.
+ * docs/internals/operation/restarts.md has the design.
  *
  *   bound by a server ──> in use ─ its server drains ─> unused ──> dropped, here and in systemd
  *                           ^                            │  ^

@@ -1,4 +1,4 @@
-/* Keeps a daemon from using a database that another checkout has created (docs/internals/schema.md). */
+/* Keeps a daemon from using a database that another checkout has created (docs/internals/project/schema.md). */
 #ifndef TRIB_IO_SCHEMA_CHECK_H
 #define TRIB_IO_SCHEMA_CHECK_H
 

@@ -1,5 +1,5 @@
 /* Runs a parser in a child process that has none of the daemon's secrets. This is the daemon's side, and
- * confinement.h is the child's. docs/internals/release/sandbox.md has the design. */
+ * confinement.h is the child's. docs/internals/access/sandbox.md has the design. */
 #ifndef TRIB_IO_SANDBOX_H
 #define TRIB_IO_SANDBOX_H
 

@@ -1,5 +1,5 @@
 /* The chain's brand on the member's page: its colour, its logo and the card's terms. They are one record of
- * saved_settings.h, so a page has them without a statement. docs/internals/crm/posters.md has the design. */
+ * saved_settings.h, so a page has them without a statement. docs/internals/service/posters.md has the design. */
 #ifndef TRIB_CRM_BRAND_H
 #define TRIB_CRM_BRAND_H
 

@@ -1,4 +1,4 @@
-/* Shows the member code on the first page. docs/internals/crm/member-codes.md has the design. */
+/* Shows the member code on the first page. docs/internals/members/member-codes.md has the design. */
 #ifndef TRIB_CRM_PAGE_CODE_BLOCK_H
 #define TRIB_CRM_PAGE_CODE_BLOCK_H
 

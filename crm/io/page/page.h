@@ -1,4 +1,4 @@
-/* The member's page: admits each request, and passes it to its handler. docs/internals/crm/page.md has the design.
+/* The member's page: admits each request, and passes it to its handler. docs/internals/service/page.md has the design.
  *
  *   language ──> cookie ──> CSRF token of a POST ──> admission.h ──> session ──> access ──> handler */
 #ifndef TRIB_CRM_PAGE_H

@@ -1,4 +1,4 @@
-/* Puts the forms that users have saved in force. docs/internals/crm/settings.md has the design.
+/* Puts the forms that users have saved in force. docs/internals/payments/settings.md has the design.
  *
  * Invariants
  *   PV1 A secret leaves trib-crm only sealed, or towards its provider.

@@ -2,7 +2,7 @@
  *
  * The file that TRIB_CLOCK_FILE names has the offset in seconds, such as "-86400". It is read for each call, so a new
  * offset applies at once. PostgreSQL reads the clock in its handler of SIGALRM, so all of this is async-signal-safe,
- * which libfaketime is not. docs/internals/sample.md has the details. */
+ * which libfaketime is not. docs/internals/project/sample.md has the details. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-/* The parts of HQ's doctor that serve the alerts. docs/internals/release/alerts.md has the design. */
+/* The parts of HQ's doctor that serve the alerts. docs/internals/operation/alerts.md has the design. */
 #ifndef TRIB_HQ_DOCTOR_ALERTS_H
 #define TRIB_HQ_DOCTOR_ALERTS_H
 

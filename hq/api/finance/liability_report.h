@@ -5,7 +5,7 @@
  *                  └── no ──> start a run ──┬── it ends in time ──> answer with its result
  *                                           └── otherwise ──> 503 report_computing; the run saves its result
  *
- * docs/internals/scale/replica.md has the design. */
+ * docs/internals/reports/replica.md has the design. */
 #ifndef TRIB_HQ_LIABILITY_REPORT_H
 #define TRIB_HQ_LIABILITY_REPORT_H
 

@@ -1,5 +1,5 @@
 /* Keeps the recipients of alerts, and defines the proposals that change them.
- * docs/internals/release/alerts.md has the design.
+ * docs/internals/operation/alerts.md has the design.
  *
  * The recipients are in the approval file, where trib-alerts reads them, also while HQ is down. Each is an object with
  * the arguments of `POST /v1/alert-recipients`, and with `destination` (the address without its secret), `set_ms`, and

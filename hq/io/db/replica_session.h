@@ -1,7 +1,7 @@
 /* Describes how to connect to the replica of `postgres_reports`, and judges whether a session there
  * may serve a report. It has no state, so threads and the books check's process use it too.
  *
- * docs/internals/scale/replica.md has the design. */
+ * docs/internals/reports/replica.md has the design. */
 #ifndef TRIB_HQ_REPLICA_SESSION_H
 #define TRIB_HQ_REPLICA_SESSION_H
 

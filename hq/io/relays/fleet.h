@@ -4,7 +4,7 @@
  *                                    ──> mark settings and directories as due ──> count the hosts
  *
  * Rings and targets are in the database (schema/33_fleet.sql), so a restart continues the work.
- * docs/internals/release/fleet.md has the design. */
+ * docs/internals/operation/fleet.md has the design. */
 #ifndef TRIB_HQ_FLEET_H
 #define TRIB_HQ_FLEET_H
 

@@ -4,7 +4,7 @@
  *
  * A store's row is written only when it changes. While the store's reports keep coming, its row is
  * marked as reporting, and all such rows share one time: that of the oldest of their last reports.
- * docs/internals/replication.md has the reasons. */
+ * docs/internals/ledger/replication.md has the reasons. */
 #include <stdio.h>
 
 #include "common/io/log.h"

@@ -2,7 +2,7 @@
  *
  *   HQ ──a heartbeat each second──> primary ──WAL──> replica <──a look each second── HQ
  *
- * docs/internals/scale/replica.md has the design.
+ * docs/internals/reports/replica.md has the design.
  *
  * Invariants
  *   RP1 Before each query, its own session shows a recent heartbeat of the present primary. The

@@ -1,5 +1,5 @@
 /* The worker that adds booked entries to the sums behind the reports. It follows ingest on a
- * connection of its own. docs/internals/reports.md has the design.
+ * connection of its own. docs/internals/reports/reports.md has the design.
  *
  *   read the next entries ──> read the orders that they undo ──> add their rows, move the cursors
  *

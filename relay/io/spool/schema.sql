@@ -1,6 +1,6 @@
 -- The baseline of a relay's spool.
 -- The file records a hash of these statements (common/io/sqlite/schema.h). Before you change them, read
--- "Changing the journal or the spool" in docs/internals/release/upgrades.md.
+-- "Changing the journal or the spool" in docs/internals/operation/upgrades.md.
 
 CREATE TABLE store(
   node        INTEGER NOT NULL,

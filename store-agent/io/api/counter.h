@@ -3,7 +3,7 @@
  *   cookie ──> lane ──> its employee ──> the approver's PIN ──> the route's right ──> handler
  *                       (signed in)      (if there is one)
  *
- * Invariants; docs/internals/counter.md has the reasons, and CT1 to CT5 are in handlers/drafts.c.
+ * Invariants; docs/internals/stores/counter.md has the reasons, and CT1 to CT5 are in handlers/drafts.c.
  *   CT6  A request of a counter's lane has the rights of the employee who is signed in, and those of
  *        the approver whose number and PIN it carries. An approval lasts for that request only.
  *   CT11 A counter's token is accepted only in the cookie (CS3), and a till's only as a bearer token.

@@ -6,7 +6,7 @@
  * no slices, so the agent sells nothing with it, and asks for the next incarnation. Its entries may
  * have gaps. A row without bytes stands for a lost entry whose head is known.
  *
- * See "Damage on a host" in docs/internals/incarnations.md. */
+ * See "Damage on a host" in docs/internals/stores/incarnations.md. */
 #ifndef TRIB_STORE_JOURNAL_SALVAGE_H
 #define TRIB_STORE_JOURNAL_SALVAGE_H
 

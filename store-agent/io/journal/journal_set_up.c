@@ -7,7 +7,7 @@
  *   older_seq        the last entry that it did not write
  *   older_down_seq   the last down message that it did not apply
  *
- * See "Changing the journal or the spool" in docs/internals/release/upgrades.md.
+ * See "Changing the journal or the spool" in docs/internals/operation/upgrades.md.
  */
 #include <errno.h>
 #include <stdbool.h>

@@ -1,6 +1,6 @@
 -- The baseline of a store's journal. One connection, exclusive; one transaction a turn of the loop.
 -- The file records a hash of these statements (common/io/sqlite/schema.h). Before you change them, read
--- "Changing the journal or the spool" in docs/internals/release/upgrades.md.
+-- "Changing the journal or the spool" in docs/internals/operation/upgrades.md.
 
 -- ---- the two logs, and the rules ----
 

@@ -3,7 +3,7 @@
  *   event ──> the journal's table ─────────────┬──> a sealed question ──> trib.staff_event
  *        └──> memory, while the disk is full ──┘
  *
- * "The staff log" in docs/internals/audit-log.md has the reasons. */
+ * "The staff log" in docs/internals/access/audit-log.md has the reasons. */
 #ifndef TRIB_STORE_STAFF_LOG_H
 #define TRIB_STORE_STAFF_LOG_H
 

@@ -43,7 +43,7 @@ STAND_INS = {
 
 # Pages in English for developers who work on the code. Their commands take minutes or are this suite,
 # so we only check that the programs, options and names in them exist.
-ENGINEERS = [path for path in ("HACKING.md", "docs/internals/benchmarks.md", "docs/internals/testing.md")
+ENGINEERS = [path for path in ("HACKING.md", "docs/internals/project/benchmarks.md", "docs/internals/project/testing.md")
              if os.path.exists(os.path.join(TOP, path))]
 
 # Pages that change the machine they are followed on.
@@ -233,7 +233,7 @@ class Site(unittest.TestCase):
         # The Chinese word stands in the middle of a phrase there.
         for page, words, expected in (("index", "电子钱包", "README.zh-CN.html"),
                                       ("README.zh-CN", "电子钱包", "README.zh-CN.html"),
-                                      ("README.zh-CN", "pngquant", "docs/internals/site.html")):
+                                      ("README.zh-CN", "pngquant", "docs/internals/project/site.html")):
             with self.subTest(page=page, words=words):
                 if driver.current_url != f"{url}/{page}.html":
                     driver.get(f"{url}/{page}.html")

@@ -12,7 +12,7 @@ from harness import TOP
 sys.path.insert(0, f"{TOP}/api")
 import routes  # noqa: E402
 
-RECIPE = pathlib.Path(TOP, "docs/internals/hq-api.md").read_text("utf-8").partition("## Adding a call")[2]
+RECIPE = pathlib.Path(TOP, "docs/internals/project/hq-api.md").read_text("utf-8").partition("## Adding a call")[2]
 EXAMPLE = dict(re.findall(r"```(\w+)\n(.*?)```", RECIPE, re.DOTALL))
 CALL = json.loads("{" + EXAMPLE["json"] + "}") | {"responses": {"200": {}}}
 

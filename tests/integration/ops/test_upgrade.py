@@ -14,7 +14,7 @@ from harness import BUILD, TOP, Chain, wait_until
 from wire import downs, entries
 
 CARD = "6001000100010001"
-# A migration that moves a table in steps, by the recipe in docs/internals/schema.md.
+# A migration that moves a table in steps, by the recipe in docs/internals/project/schema.md.
 IN_STEPS = """
 CREATE TABLE trib.before AS SELECT generate_series(1, 500) AS n;
 CREATE TABLE trib.after (n integer);

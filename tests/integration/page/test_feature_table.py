@@ -1,4 +1,4 @@
-"""Shows that the table of docs/internals/crm/features-and-events.md holds. Random members get features and meet events
+"""Shows that the table of docs/internals/members/features-and-events.md holds. Random members get features and meet events
 through the real interfaces, and after each step all views must agree with a model. That page explains the design.
 
 TRIB_TEST_SEEDS=1..200 and TRIB_TABLE_STEPS=50 make the large run. TRIB_TEST_SEEDS=7 replays one seed."""
@@ -34,7 +34,7 @@ EVENTS = [action for action in ACTIONS if action.column]
 # Even seeds have only these actions. Otherwise few would get from a top-up to the refund of a transferred package.
 OF_VALUE = [action for action in ACTIONS if re.match(
     "top_up|buy_|use_|cancel_|refund_|transfer_|pause|resume|extend|merge|close_account", action.run.__name__)]
-PAGE = pathlib.Path(TOP, "docs/internals/crm/features-and-events.md")
+PAGE = pathlib.Path(TOP, "docs/internals/members/features-and-events.md")
 
 
 def read_table():

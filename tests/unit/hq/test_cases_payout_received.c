@@ -1,5 +1,5 @@
 /* Worked money examples for received_redirect() of payout.h: what the receiver of a package gets for the part that
- * the buyer's lot of P100000 B20000 has paid. docs/internals/cards.md has the rules.
+ * the buyer's lot of P100000 B20000 has paid. docs/internals/members/cards.md has the rules.
  *
  * Pro rata, the price of 79900 takes P66584 B13316. The lot's share of principal, 5/6, is 66583. */
 #include "tests/unit/hq/salon_fixture.h"

@@ -1,4 +1,4 @@
-"""Brings HQ's machine back from a backup. docs/internals/release/backup.md has the design.
+"""Brings HQ's machine back from a backup. docs/internals/operation/backup.md has the design.
 
     check ──> files ──> books ──> HQ and relay ──> wait for the other hosts ──> this machine's stores ──> trib-crm
 
