@@ -4,8 +4,8 @@
 usage: routes.py hq|crm ROUTES.c HANDLERS.h DEPFILE
        routes.py schemas SCHEMAS.c      only HQ's schemas, without handlers: for tests of the validator
 
-docs/internals/project/hq-api.md describes the keywords. This script fails on a keyword that the validator would not enforce,
-on an argument without bounds, and on a statement's parameter that nothing supplies.
+docs/internals/project/hq-api.md describes the keywords. This script fails on a keyword that the validator would not
+enforce, on an argument without bounds, and on a statement's parameter that nothing supplies.
 """
 
 import json

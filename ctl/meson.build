@@ -100,7 +100,7 @@ tribctl = executable('tribctl',
   install: true)
 install_subdir('../migrations', install_dir: get_option('datadir') / 'tributary')
 install_subdir('../schema', install_dir: get_option('datadir') / 'tributary')
-# Remove installed files that this tree lacks. They would be run as migrations, or change the hash of schema/.
+# Remove installed migrations that this tree lacks, because they would be run.
 meson.add_install_script('sh', '-c',
-  'cd "$DESTDIR$1" && for f in migrations/*.sql schema/*.sql schema/crm/*.sql; do [ -e "$2/$f" ] || rm -f "$f"; done',
+  'cd "$DESTDIR$1" && for f in migrations/*.sql; do [ -e "$2/$f" ] || rm -f "$f"; done',
   'sh', get_option('prefix') / get_option('datadir') / 'tributary', meson.project_source_root())

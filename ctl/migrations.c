@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "ctl/text.h"
 
 #define FILE_MAX_BYTES ((size_t)16 * 1024 * 1024)
@@ -102,34 +103,16 @@ static int take_files(const char *dir, struct dirent **names, size_t n, struct m
 	return EXIT_OK;
 }
 
-/* Append the files of one folder of schema/, whose names are sorted. `dir` is its path. No two files may have the same
- * number, so that their order does not depend on the locale. */
-static int take_schema_files(const char *dir, const char *folder, struct dirent **names, size_t n,
-			     struct migrations *ret)
+/* Append a file of schema/. `dir` is that folder's path. */
+static int take_schema_file(const char *dir, const char *name, struct migrations *m)
 {
-	struct schema_file *all = reallocarray(ret->schema, ret->n_schema + n, sizeof(*all));
+	struct schema_file *f;
 
-	if (all == NULL)
-		return EXIT_FAILED;
-	memset(all + ret->n_schema, 0, n * sizeof(*all));
-	ret->schema = all;
-	for (size_t i = 0; i < n; i++) {
-		struct schema_file *f = &ret->schema[ret->n_schema++];
-		const char *name = names[i]->d_name;
-		char file[PATH_BYTES];
-
-		if (strspn(name, "0123456789") != 2 || name[2] != '_' ||
-		    (i > 0 && atoi(name) <= atoi(names[i - 1]->d_name)))
-			return say_failed(
-				T("%s/%s is not named NN_area.sql with a number of its own",
-				  "%s/%s 的文件名不是 NN_领域.sql，或编号重复"),
-				dir, name);
-		snprintf(file, sizeof(file), "%s/%s", folder, name);
-		f->file = strdup(file);
-		if (f->file == NULL || read_text(dir, name, &f->text) != EXIT_OK)
-			return EXIT_FAILED;
-	}
-	return EXIT_OK;
+	m->schema = xreallocarray(m->schema, m->n_schema + 1, sizeof(*m->schema));
+	f = &m->schema[m->n_schema++];
+	*f = (struct schema_file){ .file = xmalloc(sizeof("schema/") + strlen(name)) };
+	sprintf(f->file, "schema/%s", name);
+	return read_text(dir, name, &f->text);
 }
 
 static void hash_schema(struct migrations *m)
@@ -145,27 +128,23 @@ static void hash_schema(struct migrations *m)
 	sodium_bin2hex(m->schema_hash, sizeof(m->schema_hash), hash, sizeof(hash));
 }
 
-/* Load schema/ from beside the migrations' folder. */
+/* Load the files that schema/order lists, from beside the migrations' folder. */
 static int load_schema(const char *migrations_dir, struct migrations *m)
 {
-	static const char *const folders[] = { "schema", "schema/crm" };
-	const struct migration *newest = &m->list[m->n - 1];
-	int r = EXIT_OK;
+	char dir[PATH_BYTES / 2], *order = NULL, *rest;
+	int r;
 
-	for (size_t i = 0; r == EXIT_OK && i < sizeof(folders) / sizeof(folders[0]); i++) {
-		struct dirent **names = NULL;
-		char dir[PATH_BYTES / 2];
-		int n;
+	snprintf(dir, sizeof(dir), "%s/../schema", migrations_dir);
+	r = read_text(dir, "order", &order);
+	for (rest = order; r == EXIT_OK && rest != NULL;) {
+		const char *line = strsep(&rest, "\n");
 
-		snprintf(dir, sizeof(dir), "%s/../%s", migrations_dir, folders[i]);
-		n = scandir(dir, &names, is_sql, alphasort);
-		if (n > 0)
-			r = take_schema_files(dir, folders[i], names, (size_t)n, m);
-		else
-			r = say_failed(T("%s needs the files in %s: %s", "%s 需要 %s 中的文件：%s"),
-				       newest->file, dir, strerror(n < 0 ? errno : ENOENT));
-		free_names(names, n);
+		if (line[0] != '\0' && line[0] != '#')
+			r = take_schema_file(dir, line, m);
 	}
+	free(order);
+	if (r == EXIT_OK && m->n_schema == 0)
+		r = say_failed(T("%s/order lists no files", "%s/order 未列出任何文件"), dir);
 	if (r == EXIT_OK)
 		hash_schema(m);
 	return r;

@@ -1,5 +1,5 @@
 /* The SQL files that `tribctl db migrate` applies: the migrations NNNN_name.sql of one folder, and
- * the files NN_area.sql of the folder `schema` beside it.
+ * the files of the folder `schema` beside it, which schema/order lists.
  *
  * A migration runs once. schema/ has the current definition of each function and view, and is edited
  * in place. The newest migration applies schema/, and the database records the hashes of both. Older
@@ -23,7 +23,7 @@ struct migration {
 };
 
 struct schema_file {
-	char *file; /* owned; "schema/10_base.sql" */
+	char *file; /* owned; "schema/common/base.sql" */
 	char *text; /* owned */
 };
 

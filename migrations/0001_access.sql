@@ -1,4 +1,4 @@
--- The schemas, the roles and their rights. schema/16_access.sql grants the rights on views and tables.
+-- The schemas, the roles and their rights. schema/access/access.sql grants the rights on views and tables.
 
 CREATE SCHEMA trib;        -- HQ's books
 CREATE SCHEMA book;        -- read-only views with stable names, for psql and reporting tools

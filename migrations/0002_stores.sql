@@ -1,4 +1,5 @@
--- The chain, its regions and stores, and their hosts. See schema/30_incarnations.sql and schema/33_fleet.sql.
+-- The chain, its regions and stores, and their hosts. See schema/stores/incarnations.sql and
+-- schema/operation/fleet.sql.
 --
 -- Invariants
 --   B35  While a store has a `successor`, HQ releases nothing without an operator's order, because the sales of the

@@ -1,4 +1,4 @@
--- The journals and the down logs. Only trib-hq writes them. See schema/20_journal.sql.
+-- The journals and the down logs. Only trib-hq writes them. See schema/ledger/journal.sql.
 --
 --   journal ──fold──> holding, account.points_owed, posting, day_total, receipt
 --      └── incarnation.booked_seq: the cursor, in the same transaction
@@ -8,7 +8,8 @@
 --   B6   The down log has exactly the sequence numbers 1..down_seq of each incarnation.
 --   B20  A booked reversal has exactly the body of the entry that it undoes, and no entry is undone twice.
 
--- The names of entry kinds, day totals and ledger accounts. schema/10_base.sql generates a function from each table.
+-- The names of entry kinds, day totals and ledger accounts. schema/common/base.sql generates a function from each
+-- table.
 CREATE TABLE trib.kind (kind smallint PRIMARY KEY, name text NOT NULL UNIQUE);
 INSERT INTO trib.kind (kind, name) VALUES
 	(32, 'account_opened'),
@@ -94,7 +95,7 @@ INSERT INTO trib.ledger_account (kind, name) VALUES
 	(15, 'opening_balance');
 
 -- A row has up to 512 entries of one store and one business day. That takes a quarter of the space of single rows, and
--- a fifth of the work to write them. schema/20_journal.sql has the views that unpack the rows.
+-- a fifth of the work to write them. schema/ledger/journal.sql has the views that unpack the rows.
 CREATE TABLE trib.journal (
 	store integer NOT NULL,
 	incarnation integer NOT NULL,

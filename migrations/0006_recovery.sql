@@ -1,5 +1,5 @@
--- Lost hosts, restores of the database, backups and failover. See schema/30_incarnations.sql and
--- schema/40_recovery.sql.
+-- Lost hosts, restores of the database, backups and failover. See schema/stores/incarnations.sql and
+-- schema/operation/recovery.sql.
 
 -- What a fenced host still counts as its own, although HQ has released it. Points debt has the lot 0. Late entries use
 -- it up; lost_* is the part of that which the chain has lost.
@@ -149,8 +149,8 @@ CREATE TABLE trib.backup (
 );
 INSERT INTO trib.backup (tool) VALUES ('restic'), ('barman');
 
--- What two trib-hq that share these books record for each other (docs/internals/operation/failover.md). Its one row is not
--- in trib.chain, because it exists before the books do.
+-- What two trib-hq that share these books record for each other (docs/internals/operation/failover.md). Its one row is
+-- not in trib.chain, because it exists before the books do.
 CREATE TABLE trib.failover (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),
 	term bigint NOT NULL DEFAULT 0, -- how many processes have opened the books with failover

@@ -1,4 +1,4 @@
--- Rule sets and tiers. schema/22_rules.sql has the functions and the invariants.
+-- Rule sets and tiers. schema/offers/rules.sql has the functions and the invariants.
 
 -- Each published version of the rules.
 CREATE TABLE trib.rule_set (

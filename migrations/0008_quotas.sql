@@ -1,4 +1,5 @@
--- Quotas, and what counts against them. See schema/15_quotas.sql, 32_limits.sql and 82_quota_totals.sql.
+-- Quotas, and what counts against them. See schema/access/quotas.sql, schema/ledger/limits.sql and
+-- schema/access/quota_totals.sql.
 
 -- All limits on what one store or user may do. Those of loss prevention have `beyond` = 'report': they refuse nothing,
 -- and open no alert.

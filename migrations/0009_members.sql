@@ -1,4 +1,5 @@
--- Members' records and PINs. schema/34_pins.sql and schema/36_members.sql have the functions and the invariants.
+-- Members' records and PINs. schema/members/pins.sql and schema/members/members.sql have the functions and the
+-- invariants.
 
 -- Each change of a member's record, encrypted.
 CREATE TABLE trib.member_change (

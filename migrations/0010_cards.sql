@@ -1,4 +1,5 @@
--- HQ's decisions about cards, and imports from an old system. schema/50_cards.sql has the functions and the invariants.
+-- HQ's decisions about cards, and imports from an old system. schema/members/cards.sql has the functions and the
+-- invariants.
 
 -- A card without a row is active, and its hash is the id of its account.
 CREATE TABLE trib.card_state (

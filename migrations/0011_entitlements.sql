@@ -1,5 +1,5 @@
--- Packages, paid memberships, coupons and rewards. See schema/31_packages.sql, 75_memberships.sql, 52_coupons.sql and
--- 53_rewards.sql.
+-- Packages, paid memberships, coupons and rewards. See schema/offers/packages.sql, schema/offers/memberships.sql,
+-- schema/offers/coupons.sql and schema/offers/rewards.sql.
 
 -- The terms of lots that pay only for one item, such as packages: see common/core/ledger/items.h. The other terms are
 -- in trib.holding. `account` is the one to which the lot was issued; no merge or transfer changes it.

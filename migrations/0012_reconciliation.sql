@@ -1,4 +1,4 @@
--- The daily close, and the bills of payment channels. See schema/60_days.sql and schema/62_bills.sql.
+-- The daily close, and the bills of payment channels. See schema/finance/days.sql and schema/finance/bills.sql.
 --
 -- Invariants
 --   B16  trib.day_seal has a row for each entry that seals a day.

@@ -1,5 +1,4 @@
--- Closed months, settlement, expenses, liability and custody. schema/70_settlement.sql to 75_memberships.sql, and
--- 89_result.sql, have the functions and the invariants.
+-- Closed months, settlement, expenses, liability and custody. schema/finance/ has the functions and the invariants.
 
 -- The closed months.
 CREATE TABLE trib.period (

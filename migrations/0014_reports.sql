@@ -1,5 +1,5 @@
 -- The sums behind the dashboard and the reports. Workers of trib-hq fill these tables from the journals: see
--- schema/80_dashboard.sql and schema/84_report_sums.sql.
+-- schema/reports/dashboard.sql and schema/reports/report_sums.sql.
 
 -- Sums by five minutes and by hours of UTC (B150). Each order counts in one slot of each length.
 CREATE TABLE trib.slot_total (
@@ -111,8 +111,8 @@ CREATE TABLE trib.account_category (
 ) WITH (fillfactor = 90);
 CREATE INDEX ON trib.account_category (category);
 
--- A copy of what the list of members filters and sorts by, for each remaining account: see schema/87_member_list.sql.
--- The figures have no index, so a sale writes only the row.
+-- A copy of what the list of members filters and sorts by, for each remaining account: see
+-- schema/members/member_list.sql. The figures have no index, so a sale writes only the row.
 CREATE TABLE trib.saved_member (
 	account uuid PRIMARY KEY,
 	opened_at timestamptz NOT NULL,
@@ -144,7 +144,7 @@ CREATE TABLE trib.account_opening (
 );
 
 -- The stores and business days that have an order number or a payment reference with this hash. The worker that sums
--- entries for the reports fills it: see schema/85_transactions.sql.
+-- entries for the reports fills it: see schema/reports/transactions.sql.
 CREATE TABLE trib.order_key (
 	key integer NOT NULL,
 	day date NOT NULL,

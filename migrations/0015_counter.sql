@@ -1,5 +1,5 @@
--- Staff, shifts and stock. See schema/38_staff.sql, 83_shifts.sql and 79_stock.sql. A `position` is an entry's
--- incarnation * 2^32 + its seq. Quantities are thousandths.
+-- Staff, shifts and stock. See schema/stores/staff.sql, schema/stores/shifts.sql and schema/goods/stock.sql. A
+-- `position` is an entry's incarnation * 2^32 + its seq. Quantities are thousandths.
 
 -- The employees of each store, for its counter. Their PINs exist only on the store's host.
 CREATE TABLE trib.staff (

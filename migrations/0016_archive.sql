@@ -1,4 +1,4 @@
--- The archive: see schema/19_archive.sql. These tables stay empty until `tribctl archive setup`.
+-- The archive: see schema/ledger/archive.sql. These tables stay empty until `tribctl archive setup`.
 
 -- It has a row if there is an archive.
 CREATE TABLE trib.archive (

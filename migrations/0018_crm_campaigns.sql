@@ -1,5 +1,5 @@
 -- What trib-crm derives from the books (docs/internals/marketing/statistics.md), and the campaigns that use it
--- (schema/crm/55_campaigns.sql).
+-- (schema/marketing/crm_campaigns.sql).
 
 -- Consecutive entries of one journal.
 CREATE TYPE crm.range AS (node integer, incarnation integer, from_seq bigint, to_seq bigint);
@@ -25,7 +25,7 @@ CREATE TYPE crm.entry AS (
 
 CREATE TYPE crm.new_event AS (id text, type text, at timestamptz, account uuid, data jsonb);
 
--- One row: what the follower is doing. schema/crm/25_follower.sql has the states.
+-- One row: what the follower is doing. schema/marketing/crm_follower.sql has the states.
 CREATE TABLE crm.follower (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),
 	state text NOT NULL

@@ -1,5 +1,5 @@
--- The member's page, tickets, appointments and the reception. schema/crm/75_page.sql to 82_reception.sql have the
--- functions. A `recipient` is the keyed hash of a phone number or of a mail address (CR6).
+-- The member's page, tickets, appointments and the reception. schema/service/ has the functions. A `recipient` is the
+-- keyed hash of a phone number or of a mail address (CR6).
 
 -- The codes that were asked for in the last day (CR16).
 CREATE TABLE crm.code (
@@ -73,7 +73,7 @@ CREATE TABLE crm.birthday_change (
 	birthday bytea NOT NULL        -- its keyed hash
 );
 
--- Tickets and surveys. schema/crm/78_tickets.sql has the functions and the states.
+-- Tickets and surveys. schema/service/crm_tickets.sql has the functions and the states.
 CREATE TABLE crm.ticket (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	account uuid NOT NULL,         -- as it was then; a merge does not change it

@@ -1,5 +1,5 @@
--- Online payments, store payments and automatic renewals. schema/crm/85_payments.sql and 86_store_payments.sql have the
--- states and functions of payments.
+-- Online payments, store payments and automatic renewals. schema/payments/crm_payments.sql and
+-- schema/payments/crm_store_payments.sql have the states and functions of payments.
 
 CREATE TABLE crm.payment (
 	number text PRIMARY KEY,       -- "OL…": the order's number at the gateway and at ONLINE; "SP…" in a store
@@ -64,7 +64,7 @@ CREATE INDEX ON crm.payment (node) WHERE state IN ('created', 'failed') AND txn 
 CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state = 'paid';
 CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;
 
--- Money that a gateway returns to a payer. schema/crm/89_refunds.sql has the states and functions.
+-- Money that a gateway returns to a payer. schema/payments/crm_refunds.sql has the states and functions.
 CREATE TABLE crm.refund (
 	id text PRIMARY KEY,           -- "RF…". It is derived, so a refund that a restore has lost is not paid again.
 	attempt integer NOT NULL DEFAULT 1, -- the gateway has closed the earlier ones
@@ -104,7 +104,7 @@ CREATE TABLE crm.payment_file (
 );
 INSERT INTO crm.payment_file DEFAULT VALUES;
 
--- The bills that HQ lacks and trib-crm tries to fetch. See schema/crm/92_bills.sql.
+-- The bills that HQ lacks and trib-crm tries to fetch. See schema/payments/crm_bills.sql.
 CREATE TABLE crm.bill_fetch (
 	gateway text NOT NULL,
 	merchant text NOT NULL,
@@ -118,7 +118,7 @@ CREATE TABLE crm.bill_fetch (
 	PRIMARY KEY (gateway, merchant, day)
 );
 
--- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
+-- Memberships that renew automatically. schema/payments/crm_renewals.sql has their states and functions.
 CREATE TABLE crm.subscription (
 	id text PRIMARY KEY CHECK (id ~ '^[0-9a-f]{32}$'), -- random; also the agreement's code at the gateway
 	account uuid NOT NULL,

@@ -1,4 +1,5 @@
-/* Serves the page on which a host that is not enrolled takes its token. docs/internals/stores/enrolment.md has the reasons.
+/* Serves the page on which a host that is not enrolled takes its token. docs/internals/stores/enrolment.md has the
+ * reasons.
  *
  *   waiting ──POST──> enrolling ──granted──> the agent opens ──> the POST is answered with the counter's URL
  *      ^ │                │                        ^

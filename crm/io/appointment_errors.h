@@ -1,4 +1,4 @@
-/* What the functions of schema/crm/80_appointments.sql return to the API and to the pages. */
+/* What the functions of schema/service/crm_appointments.sql return to the API and to the pages. */
 #ifndef TRIB_CRM_APPOINTMENT_ERRORS_H
 #define TRIB_CRM_APPOINTMENT_ERRORS_H
 

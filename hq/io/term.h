@@ -1,5 +1,5 @@
 /* The term of a trib-hq with `failover = synchronous`: the time for which this process, and no
- * other, keeps the books. schema/40_recovery.sql enforces it.
+ * other, keeps the books. schema/operation/recovery.sql enforces it.
  *
  *   STANDBY ──nobody has the books open──> ACTIVE ──it finds another process's term──> exit
  *                                           │  ^

@@ -10,7 +10,17 @@ import { actionsColumn } from '../parts/row-actions.js'
 import { Choice, StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
-import { MINOR, accountColumn, change, column, loadList, openCrmForm, section, today, withoutEmpty } from '../parts/crm.js'
+import {
+  MINOR,
+  accountColumn,
+  change,
+  column,
+  loadList,
+  openCrmForm,
+  section,
+  today,
+  withoutEmpty,
+} from '../parts/crm.js'
 
 const notesPath = account => `/crm/accounts/${account}/notes`
 

@@ -11,7 +11,17 @@ import { actionsColumn } from '../parts/row-actions.js'
 import { Choice, StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may, user } from '../session.js'
-import { MINOR, NO_DATA, accountColumn, change, column, loadList, openCrmForm, section, withoutEmpty } from '../parts/crm.js'
+import {
+  MINOR,
+  NO_DATA,
+  accountColumn,
+  change,
+  column,
+  loadList,
+  openCrmForm,
+  section,
+  withoutEmpty,
+} from '../parts/crm.js'
 
 const LATE_MS = 48 * 3_600_000
 

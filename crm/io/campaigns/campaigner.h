@@ -4,7 +4,7 @@
  *   (SQL)       (HQ)                       (SQL)            (HQ)         (SQL)
  *
  * It remembers nothing between two runs, and HQ gives a reward once however often it is asked (CR10). So a crash at
- * any point only repeats a call. schema/crm/55_campaigns.sql makes all decisions. */
+ * any point only repeats a call. schema/marketing/crm_campaigns.sql makes all decisions. */
 #ifndef TRIB_CRM_CAMPAIGNER_H
 #define TRIB_CRM_CAMPAIGNER_H
 

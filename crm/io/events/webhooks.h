@@ -1,7 +1,7 @@
 /* Delivers events to webhook endpoints, signed as Standard Webhooks 1.0 describes (standardwebhooks.com).
  *
- * schema/crm/40_webhooks.sql decides what is due. This module makes the attempts, and reports their outcomes with its
- * next step. */
+ * schema/marketing/crm_webhooks.sql decides what is due. This module makes the attempts, and reports their outcomes
+ * with its next step. */
 #ifndef TRIB_CRM_WEBHOOKS_H
 #define TRIB_CRM_WEBHOOKS_H
 

@@ -5,7 +5,7 @@
  *                                                  a second worker commits the outcomes <─┘
  *
  * A run does not wait for the responses, so a stalled recipient delays no other (CR15). Contacts stay
- * in memory, for one run (CR6). schema/crm/45_messages.sql makes all decisions. */
+ * in memory, for one run (CR6). schema/marketing/crm_messages.sql makes all decisions. */
 #ifndef TRIB_CRM_SENDER_H
 #define TRIB_CRM_SENDER_H
 

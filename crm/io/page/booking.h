@@ -1,4 +1,4 @@
-/* The forms that book an appointment, for the member's page and the reception page. schema/crm/80_appointments.sql
+/* The forms that book an appointment, for the member's page and the reception page. schema/service/crm_appointments.sql
  * describes a wish and an offer. */
 #ifndef TRIB_CRM_BOOKING_H
 #define TRIB_CRM_BOOKING_H

@@ -1,4 +1,5 @@
-/* What the page promises: the welcome coupon (MC10) and the referral (MC11). schema/crm/77_joiners.sql decides. */
+/* What the page promises: the welcome coupon (MC10) and the referral (MC11). schema/marketing/crm_joiners.sql
+ * decides. */
 #ifndef TRIB_CRM_PAGE_PROMISES_H
 #define TRIB_CRM_PAGE_PROMISES_H
 

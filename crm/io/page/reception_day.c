@@ -1,5 +1,5 @@
 /* The reception's first page: a day by employee, from which staff book, mark an arrival, and go to the counter.
- * schema/crm/83_day_table.sql lays the table out. */
+ * schema/service/crm_day_table.sql lays the table out. */
 #include <string.h>
 
 #include "crm/io/messages/contact_key.h"

@@ -1,4 +1,4 @@
-/* Fetches the merchants' daily bills, one at a time, and gives them to HQ. schema/crm/92_bills.sql says which.
+/* Fetches the merchants' daily bills, one at a time, and gives them to HQ. schema/payments/crm_bills.sql says which.
  *
  *   take ──> ask ──> download ──> read, in a thread ──> begin ──> lines ──> … ──> match
  *             └── a day without trade ───────────────────^

@@ -1,4 +1,4 @@
-/* Takes each payment through its steps. schema/crm/85_payments.sql has the states, and decides what comes next.
+/* Takes each payment through its steps. schema/payments/crm_payments.sql has the states, and decides what comes next.
  *
  * A step is one call to a gateway or to ONLINE. Each may be repeated, so the worker commits only its outcome, and a
  * crash at any point loses nothing (CR19). */

@@ -1,4 +1,5 @@
-/* Takes each gateway refund through its steps. schema/crm/89_refunds.sql has the states, and decides what comes next.
+/* Takes each gateway refund through its steps. schema/payments/crm_refunds.sql has the states, and decides what comes
+ * next.
  *
  * A step is one call to a gateway, or the line by which finance's decision survives a restore. */
 #ifndef TRIB_CRM_REFUND_WORKER_H

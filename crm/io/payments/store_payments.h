@@ -1,4 +1,5 @@
-/* Charges payment codes, and queries and reverses these payments. schema/crm/86_store_payments.sql decides each step.
+/* Charges payment codes, and queries and reverses these payments. schema/payments/crm_store_payments.sql decides each
+ * step.
  *
  *   question ──> the row commits ──> charge ──> its outcome commits ──> answer
  *   worker ──> due rows ──> query ──> its outcome commits ──> if it has failed: reverse ──> its outcome commits

@@ -1,6 +1,6 @@
 /* Follows the books: turns new entries into events and members' figures, and fits the model of risk.
  *
- * The state is in the database; schema/crm/25_follower.sql has the diagram and the invariants. This
+ * The state is in the database; schema/marketing/crm_follower.sql has the diagram and the invariants. This
  * worker only repeats the step, on a connection of its own, so that no other job delays an event. It
  * polls, because a notification would cost HQ's ingest a lock for each commit. */
 #ifndef TRIB_CRM_FOLLOWER_H

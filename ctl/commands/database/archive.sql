@@ -1,4 +1,4 @@
--- The statements of `tribctl archive`. schema/19_archive.sql describes the archive.
+-- The statements of `tribctl archive`. schema/ledger/archive.sql describes the archive.
 
 -- fragment: LOG_COLUMNS
 -- The columns of the three logs that are archived.

@@ -1,4 +1,5 @@
-"""deploy/chain up --sample: a chain with some months of trade behind it. docs/internals/project/sample.md has the design."""
+"""deploy/chain up --sample: a chain with some months of trade behind it. docs/internals/project/sample.md has the
+design."""
 
 import contextlib
 import datetime

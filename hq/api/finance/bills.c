@@ -1,5 +1,5 @@
 /* Admin API: takes in the bills of payment channels. Called by gate.c. The functions of
- * schema/62_bills.sql match them.
+ * schema/finance/bills.sql match them.
  *
  *   begin ──> lines ──> … ──> match
  *     └── known already ────────^

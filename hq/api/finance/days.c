@@ -1,4 +1,4 @@
-/* Admin API: the stores' business days. Called by gate.c. schema/60_days.sql defines their
+/* Admin API: the stores' business days. Called by gate.c. schema/finance/days.sql defines their
  * states. */
 #include <stdio.h>
 #include <string.h>

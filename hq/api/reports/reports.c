@@ -1,5 +1,5 @@
 /* Admin API: the reports that depend on the caller's rights. Called by gate.c. The contract names the
- * same statement for the others, and schema/86_reports.sql computes them all. */
+ * same statement for the others, and schema/reports/reports.sql computes them all. */
 #include "hq/api/gate.h"
 #include "hq/api/reports/reports.sql.h"
 

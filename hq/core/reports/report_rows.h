@@ -1,7 +1,7 @@
 /* Computes what booked entries add to the sums behind the reports.
  *
  * An entry adds to several rows. A row has a topic, a store, a day and an item, and up to five
- * numbers, whose meaning depends on the topic. schema/84_report_sums.sql saves the rows.
+ * numbers, whose meaning depends on the topic. schema/reports/report_sums.sql saves the rows.
  *
  *   topic          item      numbers
  *   sales          -         orders, gross, discounts, refunds, and the orders that are check-ins

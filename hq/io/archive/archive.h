@@ -1,5 +1,5 @@
 /* HQ's part of the archive: it archives old months, watches the archive, and keeps the archive away
- * from everything that a till waits for. schema/19_archive.sql does the work, and has the invariants.
+ * from everything that a till waits for. schema/ledger/archive.sql does the work, and has the invariants.
  *
  *   the worker:  is there an archive? ──> probe ──> one step ──> another, while more is due
  *                   ^                       │          │

@@ -1,4 +1,4 @@
-/* The worker that packs the logs of days that are over (schema/20_journal.sql). Called by run.c.
+/* The worker that packs the logs of days that are over (schema/ledger/journal.sql). Called by run.c.
  *
  *   look ──something is loose──> one op, which does one step ──> look again, after a pause for others
  *     ^                                                                  │

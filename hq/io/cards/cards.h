@@ -11,7 +11,7 @@
  * lose the entry. HQ therefore puts an encrypted copy, a "note", into two down logs, from where
  * recovery gets it back.
  *
- * schema/50_cards.sql has the SQL functions and the invariants, and migrations/0010_cards.sql the
+ * schema/members/cards.sql has the SQL functions and the invariants, and migrations/0010_cards.sql the
  * tables. */
 #ifndef TRIB_HQ_CARDS_H
 #define TRIB_HQ_CARDS_H

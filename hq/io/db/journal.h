@@ -2,7 +2,7 @@
  *
  * One row packs up to JOURNAL_ROW_MAX entries of one incarnation and one business day. No other C
  * code of trib-hq depends on this layout. SQL reads entries through the views and functions of
- * schema/20_journal.sql:
+ * schema/ledger/journal.sql:
  *
  *   trib.entry              one row for each entry. Ask for a store, a day, or a range of first_seq:
  *                           a condition on another column reads the whole journal

@@ -10,7 +10,7 @@
  *
  * Only one run is under way at a time. A tier that a user awards by hand is a run too, so each tier
  * status has a single writer. What is due is recorded in the database; see
- * schema/22_rules.sql. */
+ * schema/offers/rules.sql. */
 #ifndef TRIB_HQ_TIER_REVIEW_H
 #define TRIB_HQ_TIER_REVIEW_H
 

@@ -12,7 +12,7 @@
  * the recovery, HQ sums and seals the month again. If the hash then differs, HQ opens the exception
  * `period_changed`.
  *
- * schema/72_periods.sql has the SQL functions and the invariants, and migrations/0013_periods.sql the
+ * schema/finance/periods.sql has the SQL functions and the invariants, and migrations/0013_periods.sql the
  * tables. */
 #ifndef TRIB_HQ_PERIODS_H
 #define TRIB_HQ_PERIODS_H

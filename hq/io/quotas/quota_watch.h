@@ -1,6 +1,6 @@
 /* The background job of the quotas. Each `quota_check_s` seconds it
  *
- *   - counts the stores' new totals, and opens the alerts (IC5, schema/82_quota_totals.sql);
+ *   - counts the stores' new totals, and opens the alerts (IC5, schema/access/quota_totals.sql);
  *   - has new settings sent to each store whose quota `misses` has changed.
  *
  * Its first run also makes the limits of the configuration the defaults of their quotas. The job

@@ -3,7 +3,7 @@
  *   a changed report, ring or target ──> record the reports, and stop if one has failed
  *                                    ──> mark settings and directories as due ──> count the hosts
  *
- * Rings and targets are in the database (schema/33_fleet.sql), so a restart continues the work.
+ * Rings and targets are in the database (schema/operation/fleet.sql), so a restart continues the work.
  * docs/internals/operation/fleet.md has the design. */
 #ifndef TRIB_HQ_FLEET_H
 #define TRIB_HQ_FLEET_H

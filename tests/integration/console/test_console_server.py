@@ -291,8 +291,9 @@ class NewChain(unittest.TestCase):
 
 class Reasons(unittest.TestCase):
     def test_the_server_and_the_names_have_the_same_codes_of_failures(self):
-        patterns = ("hq/**/*.[ch]", "hq/**/*.sql", "common/core/code.h", "schema/*.sql")
-        sources = "".join(path.read_text("utf-8") for pattern in patterns for path in pathlib.Path(TOP).glob(pattern))
+        patterns = ("hq/**/*.[ch]", "hq/**/*.sql", "common/core/code.h", "schema/*/*.sql")
+        sources = "".join(path.read_text("utf-8") for pattern in patterns for path in pathlib.Path(TOP).glob(pattern)
+                          if not path.match("schema/*/crm_*"))
         names = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["failure"]
 
         stored = set(re.findall(r"""["']why["'][,:]\s+["']([^"']+)""", sources))

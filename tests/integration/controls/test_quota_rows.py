@@ -1,5 +1,6 @@
-"""What counts against a quota, on both sides of each limit (schema/15_quotas.sql and 82_quota_totals.sql). The tests
-call the functions with made-up rows. test_quotas.py and test_store_totals.py have real daemons."""
+"""What counts against a quota, on both sides of each limit (schema/access/quotas.sql and
+schema/access/quota_totals.sql). The tests call the functions with made-up rows. test_quotas.py and test_store_totals.py
+have real daemons."""
 
 import datetime
 

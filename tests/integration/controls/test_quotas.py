@@ -89,7 +89,8 @@ class Approval(QuotaCase):
     def test_every_quota_has_its_words_in_the_console_and_the_guides(self):
         quotas = {row["quota"]: row["unit"] for row in self.expect(200, "lin", "GET quotas")["items"]}
         words, *guides = (pathlib.Path(TOP, path).read_text("utf-8") for path in (
-            "console/src/parts/quota-words.js", "docs/guides/operator/quotas.md", "docs/guides/operator/quotas.zh-CN.md"))
+            "console/src/parts/quota-words.js", "docs/guides/operator/quotas.md",
+            "docs/guides/operator/quotas.zh-CN.md"))
 
         for quota, unit in quotas.items():
             self.assertIn(quota, WORDS["quota"])

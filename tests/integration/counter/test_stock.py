@@ -372,7 +372,7 @@ class Hosts(StockCase):
 
         try:
             self.chain.sql("INSERT INTO trib.report_cursor VALUES (-1, 0, 0)")
-            self.chain.sql((pathlib.Path(__file__).parents[3] / "schema/84_report_sums.sql").read_text("utf-8"))
+            self.chain.sql((pathlib.Path(__file__).parents[3] / "schema/reports/report_sums.sql").read_text("utf-8"))
             left = self.chain.sql("SELECT store FROM trib.report_cursor UNION SELECT store FROM trib.stock_level")
         finally:
             self.chain.start(self.chain.hq())

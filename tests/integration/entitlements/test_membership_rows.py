@@ -1,4 +1,4 @@
-"""What is unearned and refunded of a membership (schema/75_memberships.sql), on both sides of each limit. The tests
+"""What is unearned and refunded of a membership (schema/offers/memberships.sql), on both sides of each limit. The tests
 make up the rows of case D7: 2500 for the 31 days from 2027-03-10. test_memberships.py has real stores."""
 
 import pytest

@@ -1,5 +1,5 @@
-"""What HQ reads to refund a transferred package, and a paused package's last day (schema/31_packages.sql). The tests
-make up the rows of a package that A has sold, and that the buyer's balance has paid. test_transfers.py and
+"""What HQ reads to refund a transferred package, and a paused package's last day (schema/offers/packages.sql). The
+tests make up the rows of a package that A has sold, and that the buyer's balance has paid. test_transfers.py and
 test_pauses.py have real stores."""
 
 import uuid

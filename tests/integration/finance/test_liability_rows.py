@@ -1,5 +1,5 @@
-"""Each guard and rounding of schema/74_liability.sql has a case on both of its sides. The tests make up holdings and
-postings of lots that A has issued. test_liability.py has real stores."""
+"""Each guard and rounding of schema/finance/liability.sql has a case on both of its sides. The tests make up holdings
+and postings of lots that A has issued. test_liability.py has real stores."""
 
 import pytest
 

@@ -1,5 +1,5 @@
-"""Each guard and rounding of schema/70_settlement.sql has a case on both of its sides. The tests make up entries and
-postings of a lot that A has issued, and settle March 2027. test_settlement.py has real stores."""
+"""Each guard and rounding of schema/finance/settlement.sql has a case on both of its sides. The tests make up entries
+and postings of a lot that A has issued, and settle March 2027. test_settlement.py has real stores."""
 
 import pytest
 

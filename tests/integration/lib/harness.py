@@ -211,8 +211,8 @@ class Chain(cluster.Chain):
     With `default_quotas`, it does not lift LIFTED_QUOTAS.
 
     In the suite, HQ's job for usual stores runs at once, so that short tests meet refills and the reserve too. It waits
-    a day if the test is marked `without_refills`. docs/internals/project/testing.md lists all that differs from an installed
-    chain."""
+    a day if the test is marked `without_refills`. docs/internals/project/testing.md lists all that differs from an
+    installed chain."""
 
     is_on_disk = False  # for a test that needs the true duration of fsync
 

@@ -43,8 +43,7 @@ STAND_INS = {
 
 # Pages in English for developers who work on the code. Their commands take minutes or are this suite,
 # so we only check that the programs, options and names in them exist.
-ENGINEERS = [path for path in ("HACKING.md", "docs/internals/project/benchmarks.md", "docs/internals/project/testing.md")
-             if os.path.exists(os.path.join(TOP, path))]
+ENGINEERS = ["HACKING.md", "docs/internals/project/benchmarks.md", "docs/internals/project/testing.md"]
 
 # Pages that change the machine they are followed on.
 INSTALLING = {"docs/guides/operator/admin.md", "docs/guides/operator/source.md", "docs/runbooks/lost-machine.md"}

@@ -36,8 +36,8 @@ def migrations(top):
 
 
 def schema_bytes(top):
-    return b"".join(path.read_bytes() for folder in ("schema", "schema/crm")
-                    for path in sorted((top / folder).glob("*.sql")))
+    names = re.findall(r"(?m)^\w.*", (top / "schema/order").read_text("utf-8"))
+    return b"".join((top / "schema" / name).read_bytes() for name in names)
 
 
 def add_migration(top, text=""):
@@ -47,7 +47,8 @@ def add_migration(top, text=""):
 
 
 def write_schema_file(top, text):
-    (top / "schema/99_trial.sql").write_text(text, "utf-8")
+    (top / "schema/common/trial.sql").write_text(text, "utf-8")
+    (top / "schema/order").write_text((CHECKOUT / "schema/order").read_text("utf-8") + "common/trial.sql\n", "utf-8")
 
 
 def defined():
@@ -60,6 +61,20 @@ class Files(unittest.TestCase):
         names = defined()
 
         self.assertEqual({name for name in names if names.count(name) > 1 or name in GENERATED}, set())
+
+    def test_the_build_fails_unless_the_order_lists_each_file_once(self):
+        top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (top / "schema/goods").mkdir(parents=True)
+        (top / "schema/goods/a.sql").touch()
+
+        for order, error in (("goods/a.sql", ""),
+                             ("# goods/a.sql", "schema/order must list goods/a.sql once\n"),
+                             ("goods/a.sql\ngoods/a.sql", "schema/order must list goods/a.sql once\n"),
+                             ("goods/a.sql\nb.sql", "schema/order lists b.sql, which does not exist\n")):
+            (top / "schema/order").write_text(order, "utf-8")
+            done = subprocess.run([CHECKOUT / "common/io/pg/schema_hashes.py", top, top / "a.h", top / "a.d"],
+                                  capture_output=True, text=True, check=False)
+            self.assertEqual((done.returncode, done.stderr), (int(bool(error)), error))
 
 
 @pytest.mark.extended
@@ -271,7 +286,7 @@ class Migrated(unittest.TestCase):
         top = self.copy_checkout()
         shutil.rmtree(top / "schema")
 
-        self.assertIn("migrations/../schema: No such file", self.migrate("new", top, status=1))
+        self.assertIn("migrations/../schema/order: No such file", self.migrate("new", top, status=1))
 
     def test_a_failing_file_undoes_its_migration(self):
         database, top = self.copy_database("new"), self.copy_checkout()
@@ -280,7 +295,7 @@ class Migrated(unittest.TestCase):
 
         error = self.migrate(database, top, status=1)
 
-        self.assertIn("schema/99_trial.sql: ERROR:  division by zero", error)
+        self.assertIn("schema/common/trial.sql: ERROR:  division by zero", error)
         self.assertEqual(self.dump(database), self.dump("new"))
 
     def test_a_migration_with_steps_cannot_apply_schema(self):

@@ -682,8 +682,8 @@ class Migrate(Tribctl):
         self.database = "t_" + self.id().rsplit(".", 1)[1][:50]
         self.sql(f"create database {self.database}", self.conninfo)
         self.mine = f"{self.conninfo} dbname={self.database}"
-        self.write("schema/10_empty.sql", "")
-        self.write("schema/crm/10_empty.sql", "")
+        self.write("schema/order", "empty.sql\n")
+        self.write("schema/empty.sql", "")
 
     def sql(self, statement, conninfo=None):
         """psql's bare output."""

@@ -1,4 +1,5 @@
-"""What a member must have, by the table of docs/internals/members/features-and-events.md. FEATURES has the table's rows.
+"""What a member must have, by the table of docs/internals/members/features-and-events.md. FEATURES has the table's
+rows.
 
 This module calls no program. Amounts are fen, and a party is a store's code or HQ."""
 

@@ -1,5 +1,6 @@
-"""Shows that the table of docs/internals/members/features-and-events.md holds. Random members get features and meet events
-through the real interfaces, and after each step all views must agree with a model. That page explains the design.
+"""Shows that the table of docs/internals/members/features-and-events.md holds. Random members get features and meet
+events through the real interfaces, and after each step all views must agree with a model. That page explains the
+design.
 
 TRIB_TEST_SEEDS=1..200 and TRIB_TABLE_STEPS=50 make the large run. TRIB_TEST_SEEDS=7 replays one seed."""
 

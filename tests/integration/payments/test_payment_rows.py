@@ -1,5 +1,5 @@
-"""Each guard of an online payment (schema/crm/85_payments.sql) has a case on both of its sides. The tests call the
-functions with made-up rows. test_payments.py shows the same steps with real daemons."""
+"""Each guard of an online payment (schema/payments/crm_payments.sql) has a case on both of its sides. The tests call
+the functions with made-up rows. test_payments.py shows the same steps with real daemons."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Each guard of a gateway refund (schema/crm/89_refunds.sql) has a case on both of its sides. The tests call the
+"""Each guard of a gateway refund (schema/payments/crm_refunds.sql) has a case on both of its sides. The tests call the
 functions with made-up rows. test_refunds.py has the cases of crm.payout_obstacle(), and those with real daemons."""
 
 import pytest

@@ -1,5 +1,6 @@
-"""Each guard of a renewal's charge (schema/crm/87_renewals.sql) has a case on both of its sides. The tests call the
-functions with made-up rows: a month for 2500, which ends on the day of NOON. test_renewal_cases.py has real daemons."""
+"""Each guard of a renewal's charge (schema/payments/crm_renewals.sql) has a case on both of its sides. The tests call
+the functions with made-up rows: a month for 2500, which ends on the day of NOON. test_renewal_cases.py has real
+daemons."""
 
 import datetime
 import json

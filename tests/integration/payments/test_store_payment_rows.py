@@ -1,5 +1,5 @@
-"""Each guard of a store payment (schema/crm/86_store_payments.sql) has a case on both of its sides. The tests call the
-functions with made-up rows. test_charges.py shows the same steps with real daemons."""
+"""Each guard of a store payment (schema/payments/crm_store_payments.sql) has a case on both of its sides. The tests
+call the functions with made-up rows. test_charges.py shows the same steps with real daemons."""
 
 import pytest
 

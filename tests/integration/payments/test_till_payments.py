@@ -1,7 +1,7 @@
 """Store payments through the till API: each payment is used by its order, or goes back to the customer.
 
-A test named for a case shows that case of docs/internals/payments/store-payments.md. The test gateways know what a customer
-has paid in the end."""
+A test named for a case shows that case of docs/internals/payments/store-payments.md. The test gateways know what a
+customer has paid in the end."""
 
 import datetime
 import shutil

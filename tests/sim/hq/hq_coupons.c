@@ -1,4 +1,4 @@
-/* Issues coupons, and records their uses, like hq/io/cards and 52_coupons.sql.
+/* Issues coupons, and records their uses, like hq/io/cards and schema/offers/coupons.sql.
  * Keys and limits are not modelled. Called by tills.c, scenes and HQ's other files. */
 #include "common/core/till/coupon.h"
 #include "tests/sim/hq/hq.h"

@@ -1,4 +1,4 @@
-/* Chooses usual stores and refills them, like usual_stores.c, refills.c and 55_balances.sql. Called by
+/* Chooses usual stores and refills them, like usual_stores.c, refills.c and schema/ledger/balances.sql. Called by
  * HQ's other files.
  *
  *   booked entries ──DELAY_MS──> OP_USUAL: facts and refills become due ──> OP_REFILL: a grant */

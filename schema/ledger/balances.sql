@@ -47,7 +47,7 @@ CREATE OR REPLACE VIEW book.card AS
 	WHERE trib.sees_store((SELECT a.home_store FROM trib.account a WHERE a.account = c.account));
 SELECT trib.publish_view('card', 'tributary_finance');
 
--- One row for each slice. 30_incarnations.sql explains how `h.node` encodes the store and the incarnation.
+-- One row for each slice. schema/stores/incarnations.sql explains how `h.node` encodes the store and the incarnation.
 CREATE OR REPLACE VIEW book.holding AS
 	SELECT trib.party_name(h.node & 1048575) AS node,
 		h.account, h.lot, trib.unit_name(h.unit) AS unit, h.principal, h.bonus,

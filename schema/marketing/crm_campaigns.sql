@@ -42,7 +42,8 @@ CREATE OR REPLACE FUNCTION crm.day_parameters(day date) RETURNS jsonb LANGUAGE s
 CREATE OR REPLACE FUNCTION crm.is_on_orders(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
 	RETURN terms->>'trigger' IN ('sale', 'top_up', 'package_use');
 
--- Returns whether the member's page promises the reward. 77_joiners.sql enrols the members of such a campaign.
+-- Returns whether the member's page promises the reward. schema/marketing/crm_joiners.sql enrols the members of such a
+-- campaign.
 CREATE OR REPLACE FUNCTION crm.is_promised(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
 	RETURN terms->>'trigger' IN ('joined', 'referred');
 

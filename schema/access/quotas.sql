@@ -1,5 +1,5 @@
--- Quotas: the limits on what one store or user may do, their use, and their alerts. docs/internals/access/quotas.md has the
--- design. A quota's scope is 'store' or 'user', and its subject is a store's code or a user's name.
+-- Quotas: the limits on what one store or user may do, their use, and their alerts. docs/internals/access/quotas.md has
+-- the design. A quota's scope is 'store' or 'user', and its subject is a store's code or a user's name.
 --
 -- The limit in force is the first of these that exists:
 --

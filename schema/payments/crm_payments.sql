@@ -1,4 +1,5 @@
--- Online payments: their states, and the step that each state waits for. docs/internals/payments/payments.md has the design.
+-- Online payments: their states, and the step that each state waits for. docs/internals/payments/payments.md has the
+-- design.
 --
 --   closed <──close── created ──query──> paid ──credit──> credited
 --      └──a callback────^                  │ ONLINE refuses   │ support

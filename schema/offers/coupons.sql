@@ -1,7 +1,7 @@
 -- Counted coupons. common/core/till/coupon.h has their invariants, EN6 and EN7.
 --
--- A coupon is a lot of unit 3 with one use, so it is held and moved as 31_packages.sql says. The tables here add its
--- key, and the sales that took it.
+-- A coupon is a lot of unit 3 with one use, so it is held and moved as schema/offers/packages.sql says. The tables here
+-- add its key, and the sales that took it.
 --
 --   trib.coupon_cases() ──> trib-hq decides ──> trib.issue_coupons()      ingest ──> trib.note_coupon_uses()
 

@@ -1,4 +1,5 @@
--- trib-crm's rights in the database, and the choice of its active instance. docs/internals/marketing/crm.md has the design.
+-- trib-crm's rights in the database, and the choice of its active instance. docs/internals/marketing/crm.md has the
+-- design.
 --
 -- Invariants
 --   CR1  The role tributary_crm reads the views of `book` except book.card, and the tables of `crm`. It writes only

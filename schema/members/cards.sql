@@ -7,7 +7,7 @@
 --
 -- A card's state is an enum card_state: 0 active, 1 blocked, 2 replaced. A sweep moves the pool's slices out of an
 -- account that was merged, or sent back to the old system. A row in trib.facts_due queues a notification: trib-hq then
--- sends the account's facts to that store. 30_incarnations.sql explains the numbers of holders and lots.
+-- sends the account's facts to that store. schema/stores/incarnations.sql explains the numbers of holders and lots.
 --
 -- Several functions turn off enable_seqscan or jit, or force generic plans. trib-hq calls them often for few rows, so
 -- they should use indexes, and spend no time on planning or compiling.

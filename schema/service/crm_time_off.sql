@@ -1,5 +1,5 @@
 -- Time off: a row of crm.appointment without a service, which keeps all seats of a resource from being booked.
--- 80_appointments.sql explains `who`, `at` and `error`.
+-- schema/service/crm_appointments.sql explains `who`, `at` and `error`.
 
 -- Enters time off, unless something is in its way. `given` is {"store", "resource", "day", "time", "last_day",
 -- "until"}; without the last three it is all of `day`. It begins now at the earliest, so the morning's appointments do

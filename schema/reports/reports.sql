@@ -1,4 +1,4 @@
--- The reports, from the sums of 84_report_sums.sql. docs/guides/owner/reports.md defines their figures.
+-- The reports, from the sums of schema/reports/report_sums.sql. docs/guides/owner/reports.md defines their figures.
 --
 --   trib.read_report_request() ──> trib.report() ──> trib.NAME_report(), for the groups and for the total, and again
 --                                                    for the preceding range

@@ -1,6 +1,6 @@
 -- Staged upgrades: the rings of stores and relays, their targets, and how far each host has got.
--- docs/internals/operation/fleet.md has the design. trib-hq calls the functions that change something on one connection,
--- so they need no locks against each other.
+-- docs/internals/operation/fleet.md has the design. trib-hq calls the functions that change something on one
+-- connection, so they need no locks against each other.
 
 -- Returns a version as numbers, by which versions can be compared.
 CREATE OR REPLACE FUNCTION trib.version_numbers(version text) RETURNS integer[] LANGUAGE sql STABLE

@@ -1,5 +1,5 @@
--- Members' figures, risks and stages, and the segments that select by them. docs/internals/marketing/statistics.md has the
--- design.
+-- Members' figures, risks and stages, and the segments that select by them. docs/internals/marketing/statistics.md has
+-- the design.
 --
 -- Invariants
 --   CR3  A member's row depends only on the books, the day, the model and crm.follower.big_from. So neither the order

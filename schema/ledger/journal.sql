@@ -10,8 +10,8 @@
 --                                          trib.entries_of()    a range of one journal, by index
 --                                          trib.pack_journal()  joins the small rows of quiet days
 --
--- An archived row has only some of its entries (19_archive.sql). So read trib.journal and trib.account_entry only for
--- the kinds that stay live (B213). The others here return all entries, and so does trib.entries_of_account().
+-- An archived row has only some of its entries (schema/ledger/archive.sql). So read trib.journal and trib.account_entry
+-- only for the kinds that stay live (B213). The others here return all entries, and so does trib.entries_of_account().
 --
 -- In trib-hq, only hq/io/db/journal.c knows the table.
 --

@@ -1,7 +1,7 @@
--- Appointments: stores' calendars, free times, bookings and marks. docs/internals/service/appointments.md has the design.
--- `at` is the daemon's time, and its sessions have the chain's time zone. `who` names a user or a reception's device,
--- and is null for the member. A `wish` is {"store", "service", "resource", "day", "time", "id"}, with a text or nothing
--- for each; the caller has only checked that `day` is a date. With `id`, it moves that appointment.
+-- Appointments: stores' calendars, free times, bookings and marks. docs/internals/service/appointments.md has the
+-- design. `at` is the daemon's time, and its sessions have the chain's time zone. `who` names a user or a reception's
+-- device, and is null for the member. A `wish` is {"store", "service", "resource", "day", "time", "id"}, with a text or
+-- nothing for each; the caller has only checked that `day` is a date. With `id`, it moves that appointment.
 --
 --   booked <──> arrived <──> no_show <──> booked        each of them ──> cancelled
 --

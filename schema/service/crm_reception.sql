@@ -1,5 +1,5 @@
--- A store's reception page. docs/internals/service/reception.md has the design. `revoked` has the ids of the devices that
--- users have revoked, because a restore may bring their rows back.
+-- A store's reception page. docs/internals/service/reception.md has the design. `revoked` has the ids of the devices
+-- that users have revoked, because a restore may bring their rows back.
 --
 -- Invariants
 --   CR22  A device reaches only its store's appointments, follow-ups and tickets, and the members of those. It gets a

@@ -1,4 +1,5 @@
--- What the doctor and `tribctl renewal check` find about renewals. docs/internals/payments/renewal-checks.md has the design.
+-- What the doctor and `tribctl renewal check` find about renewals. docs/internals/payments/renewal-checks.md has the
+-- design.
 
 -- ---- the books ----
 -- Each function is SECURITY DEFINER, and returns nothing unless the login sees the whole chain (B12).
