@@ -52,10 +52,7 @@ install_data('docs/glossary.md', install_dir: docs_dir)
 sql_header = generator(find_program('common/sql_header.py'), output: '@PLAINNAME@.h',
   depfile: '@PLAINNAME@.d', arguments: ['@INPUT@', '@OUTPUT@', '@DEPFILE@'])
 
-# Turns api/hq.json into a daemon's table of routes.
-make_routes = find_program('api/routes.py')
-routes_inputs = files('api/hq.json', 'common/sql_header.py')
-
+subdir('api')
 subdir('proto')
 subdir('common/core')
 foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'crm', 'ctl', 'console', 'counter',

@@ -1,8 +1,8 @@
 #!/usr/bin/python3 -B
-"""Turn api/hq.json into a daemon's table of routes, with the schemas that its validator checks.
+"""Turn HQ's contract into a daemon's table of routes, with the schemas that its validator checks.
 
-usage: routes.py hq|crm ROUTES.c HANDLERS.h DEPFILE
-       routes.py schemas SCHEMAS.c      only HQ's schemas, without handlers: for tests of the validator
+usage: routes.py CONTRACT.json hq|crm ROUTES.c HANDLERS.h DEPFILE
+       routes.py CONTRACT.json schemas SCHEMAS.c      only HQ's schemas, without handlers: for tests of the validator
 
 docs/internals/project/hq-api.md describes the keywords. This script fails on a keyword that the validator would not
 enforce, on an argument without bounds, and on a statement's parameter that nothing supplies.
@@ -227,8 +227,9 @@ class Table:
         """The text of ROUTES.c. Raises ContractError, with a line for each call that has a mistake."""
         paths = self.contract["paths"] | (self.contract["x-crm-paths"] if self.daemon == "crm" else {})
         routes, errors = [], []
-        for path, calls in paths.items():
-            for method, call in calls.items():
+        # The daemon takes the first route that matches, and a literal path wins over one with a parameter.
+        for path in sorted(paths, key=lambda path: path.count("{")):
+            for method, call in paths[path].items():
                 try:
                     if self.daemon != "crm" or is_of_crm(call):
                         routes.append(f"\t{self.route(method, path, call)},")
@@ -253,15 +254,15 @@ def is_of_crm(call):
 
 def write(path, text):
     """An unchanged file keeps its time, so that nothing that includes it is compiled again."""
-    path, text = pathlib.Path(path), f"/* Generated from api/hq.json by api/routes.py. */\n{text}"
+    path, text = pathlib.Path(path), f"/* Generated from api/hq/ by api/routes.py. */\n{text}"
     if not path.exists() or path.read_text("utf-8") != text:
         path.write_text(text, "utf-8")
 
 
-def main(daemon, source, header=None, depfile=None):
+def main(contract_path, daemon, source, header=None, depfile=None):
     tree = [TOP / FOLDERS[daemon], *sorted((TOP / FOLDERS[daemon]).rglob("*"))] if daemon in FOLDERS else []
     files = [SqlFile(str(path)) for path in tree if path.suffix == ".sql"]
-    contract = json.loads((TOP / "api/hq.json").read_text("utf-8"))
+    contract = json.loads(pathlib.Path(contract_path).read_text("utf-8"))
     table = Table(contract, daemon, [statement for file in files for statement in file.statements])
     write(source, table.source())
     if header:
@@ -273,7 +274,7 @@ def main(daemon, source, header=None, depfile=None):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) not in (3, 5):
+    if len(sys.argv) not in (4, 6):
         sys.exit(__doc__)
     try:
         main(*sys.argv[1:])

@@ -1,9 +1,9 @@
 #!/usr/bin/python3 -B
 """Turn api/words.json into the C table and the JavaScript module that common/io/words.h declares.
 
-usage: words.py TABLE.c
+usage: words.py HQ_CONTRACT.json TABLE.c
 
-The module also has the titles of api/hq.json's calls, as the kind `call`. This script fails on a code that is named
+The module also has the titles of HQ's calls, as the kind `call`. This script fails on a code that is named
 twice or in only one language, and on a call that the audit log records and that has no title.
 """
 
@@ -62,14 +62,14 @@ def source(words_text, contract):
         ""])
 
 
-def main(path):
-    """An unchanged file keeps its time, so that most changes of api/hq.json link no program again."""
-    text = source((TOP / "api/words.json").read_text("utf-8"), json.loads((TOP / "api/hq.json").read_text("utf-8")))
+def main(contract, path):
+    """An unchanged file keeps its time, so that most changes of the contract link no program again."""
+    text = source((TOP / "api/words.json").read_text("utf-8"), json.loads(contract.read_text("utf-8")))
     if not path.exists() or path.read_text("utf-8") != text:
         path.write_text(text, "utf-8")
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) != 3:
         sys.exit(__doc__)
-    main(pathlib.Path(sys.argv[1]))
+    main(*map(pathlib.Path, sys.argv[1:]))

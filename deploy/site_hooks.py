@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 import subprocess
+import sys
 import tarfile
 import tempfile
 
@@ -13,13 +14,17 @@ from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File, Files
 
 TOP = pathlib.Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(TOP / "api"))
+sys.dont_write_bytecode = True
+import contracts
+
 LINK = re.compile(r"\[([^\]]*)\]\((?!https?:)([^)#\s]+)[^)]*\)")
 HAN = "\u4e00-\u9fff"
 HAN_OR_PUNCTUATION = f"{HAN}\u3000-\u303f\uff00-\uffef“”"
 # The search of Material 8 shows so many characters of a text, and finds a Chinese phrase of up to so many.
 TEASER_LENGTH, PHRASE_LENGTH = 320, 8
 
-CONTRACTS = ("hq", "openapi")  # in api/
+CONTRACTS = {"hq": "hq", "till": "openapi"}  # {the folder in api/: the name of its files on the site}
 RENDERER = "swagger-ui-dist@5.36.0"
 RENDERER_SHA256 = "685a2b38b5d6eab2dbc096a8596db11cc7409cdb671d2e3bec8f9b017d0d566b"
 RENDERER_FILES = ("swagger-ui-bundle.js", "swagger-ui.css", "swagger-ui-bundle.js.LICENSE.txt", "LICENSE", "NOTICE")
@@ -91,13 +96,15 @@ def for_readers(contract):
 
 
 def write_reference_pages(folder):
-    """Write NAME.html beside each contract."""
+    """Write each contract as NAME.json, and its page as NAME.html."""
     (folder / "swagger-ui").mkdir(parents=True, exist_ok=True)
     with tarfile.open(fetch_renderer()) as package:
         for name in RENDERER_FILES:
             (folder / "swagger-ui" / name).write_bytes(package.extractfile(f"package/{name}").read())
-    for name in CONTRACTS:
-        contract = for_readers(json.loads(read(f"api/{name}.json")))
+    for source, name in CONTRACTS.items():
+        contract = contracts.load(source)
+        (folder / f"{name}.json").write_text(contracts.text_of(contract), "utf-8")
+        contract = for_readers(contract)
         page = read("deploy/site_reference.html").replace("@NAME@", name).replace("@TITLE@", contract["info"]["title"])
         text = json.dumps(contract, ensure_ascii=False).replace("<", r"\u003c")
         (folder / f"{name}.html").write_text(page.replace("@CONTRACT@", text), "utf-8")
@@ -108,7 +115,7 @@ def on_config(config):
         {"English": [{"Tributary": "README.md"}, {"All pages": "docs/README.md"}, *sections_of("docs/README.md"),
                      {"Glossary": "docs/glossary.md"}, {"Security": "SECURITY.md"}, {"Changelog": "CHANGELOG.md"},
                      {"The code": ["CONTRIBUTING.md", "ARCHITECTURE.md", "HACKING.md", "proto/PROTOCOL.md",
-                                   "schema/README.md"]}]},
+                                   "api/README.md", "schema/README.md"]}]},
         {"中文": [{"百川归海": "README.zh-CN.md"}, {"文档目录": "docs/README.zh-CN.md"},
                 *sections_of("docs/README.zh-CN.md"), {"安全说明": "SECURITY.zh-CN.md"},
                 "docs/internals/project/benchmarks.zh-CN.md"]}]
@@ -123,7 +130,7 @@ def on_files(files, config):
 def on_page_content(html, **_):
     """Lead each link to a contract to its reference page, and join Chinese lines. A browser shows a line break as a
     space, which is wrong in Chinese and would split a word for the search."""
-    html = re.sub(rf'(href="[./]*api/(?:{"|".join(CONTRACTS)}))\.json"', r'\1.html"', html)
+    html = re.sub(r'(href="[./]*api/)(\w+)/base\.yaml"', lambda link: f'{link[1]}{CONTRACTS[link[2]]}.html"', html)
     return re.sub(f"(?s)(<pre.*?</pre>)|(?<=[{HAN_OR_PUNCTUATION}])\n *(?=[{HAN_OR_PUNCTUATION}])", r"\1", html)
 
 

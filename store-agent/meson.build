@@ -45,7 +45,7 @@ foreach name : ['schema']
 endforeach
 
 # The till's contract as the bytes of an array.
-openapi = custom_target('openapi', input: '../api/openapi.json', output: 'openapi.json.h',
+openapi = custom_target('openapi', input: contracts['till'], output: 'openapi.json.h',
   capture: true,
   command: ['sh', '-c', 'od -An -v -tu1 "$1" | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@'])
 

@@ -115,7 +115,7 @@ common_io_sources = files(
   'worker.c',
 )
 common_io_sources += custom_target(output: 'words_table.c',
-  command: [find_program('../../api/words.py'), '@OUTPUT@'],
+  command: [find_program('../../api/words.py'), contracts['hq'], '@OUTPUT@'],
   depend_files: routes_inputs + files('../../api/words.json'))
 common_io_deps = [common_core, sodium, protobuf_c, zmq, ev, sqlite, microhttpd, gnutls, jansson,
   inih, dependency('threads')]

@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <sodium.h>
 
-#define NOTE_MAX_BYTES 1500 /* as `x-max-bytes` of notes and replies in api/hq.json */
+#define NOTE_MAX_BYTES 1500 /* as `x-max-bytes` of notes and replies in api/hq/ */
 #define NOTE_SEALED_MAX_BYTES \
 	(crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES + NOTE_MAX_BYTES)
 #define NOTE_HEX_BYTES (2 * NOTE_SEALED_MAX_BYTES + 1)

@@ -1,6 +1,6 @@
 /* Declares the entry point of HQ's admin API, and the helpers that its handlers share.
  *
- * api/hq.json describes the calls, and gate.h the checks that come before a handler. A handler
+ * api/hq/ describes the calls, and gate.h the checks that come before a handler. A handler
  * must answer its request exactly once: at once, or later from the callback of a query. */
 #ifndef TRIB_HQ_API_H
 #define TRIB_HQ_API_H

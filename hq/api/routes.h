@@ -1,4 +1,4 @@
-/* Declares the routes of HQ's API and their handlers, which api/routes.py generates from api/hq.json. */
+/* Declares the routes of HQ's API and their handlers, which api/routes.py generates from api/hq/. */
 #ifndef TRIB_HQ_ROUTES_H
 #define TRIB_HQ_ROUTES_H
 

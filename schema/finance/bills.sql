@@ -84,7 +84,7 @@ BEGIN
 END
 $$;
 
--- Adds lines to a bill that is not complete yet. `lines` is tab-separated text as api/hq.json describes it, and
+-- Adds lines to a bill that is not complete yet. `lines` is tab-separated text as api/hq/ describes it, and
 -- trib-hq has validated it.
 CREATE OR REPLACE FUNCTION trib.add_bill_lines(b trib.bill, lines text) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.bill_line

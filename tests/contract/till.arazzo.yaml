@@ -1,4 +1,4 @@
-# A till's day against a running agent: each answer is judged by api/openapi.json.
+# A till's day against a running agent: each answer is judged by the tills' contract.
 arazzo: 1.0.1
 info:
   title: A till's day
@@ -6,7 +6,7 @@ info:
 sourceDescriptions:
   - name: store
     type: openapi
-    url: ../../api/openapi.json
+    url: ../../build/api/openapi.json
 workflows:
   - workflowId: till
     summary: From the pairing code to the refund

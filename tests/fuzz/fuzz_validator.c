@@ -1,4 +1,4 @@
-/* Target: the validator, with the schemas of all calls of api/hq.json. Accepted arguments are within
+/* Target: the validator, with the schemas of all calls of api/hq/. Accepted arguments are within
  * their schema's bounds, and are accepted again unchanged. A refusal has both languages.
  *
  * An input's first line is "METHOD PATTERN PART", where PART is path, query or body. A body follows

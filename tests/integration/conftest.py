@@ -1,5 +1,5 @@
 """Adapts pytest to these tests: their sets, order and costs, cleanups, interrupts, and the lines that a run prints.
-It also checks each answer of HQ that a test has received against api/hq.json.
+It also checks each answer of HQ that a test has received against api/hq/.
 
 run.py names a folder in TRIB_TEST_RESULTS. That folder gets `tests.json`, and the logs of each class."""
 
@@ -128,7 +128,7 @@ def check_hq_answers():
         for fault in HQ.answer_errors(method, target, status, *content):
             faults[fault] = f"{method} {target[:100]}: {status}"
     if faults:
-        pytest.fail("\n".join(["answers of HQ do not fit api/hq.json:",
+        pytest.fail("\n".join(["answers of HQ do not fit api/hq/:",
                                *(f"{fault} ({call})" for fault, call in sorted(faults.items()))]), pytrace=False)
 
 

@@ -1,6 +1,6 @@
 /* One call of the API of HQ or of trib-crm, from its checked arguments to its answer.
  *
- * api/hq.json describes each call, and the build turns it into a table of routes. When a daemon has
+ * api/hq/ describes each call, and the build turns it into a table of routes. When a daemon has
  * admitted a request, call_check() validates the path, the query and the body against the route.
  * Then the route's handler runs, and continues in steps:
  *

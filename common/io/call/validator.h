@@ -1,4 +1,4 @@
-/* Validates the arguments of a request against the schemas of api/hq.json.
+/* Validates the arguments of a request against the schemas of api/hq/.
  *
  * api/routes.py turns each schema into a constant `struct schema`, and describes the keywords. The
  * validator reports the first error in a `struct json_body`, with the field's path and a detail in

@@ -7,7 +7,7 @@
 #include "common/io/formats/text.h"
 #include "common/io/words.h"
 
-/* As in api/hq.json. */
+/* As in api/hq/. */
 #define ROWS_MAX 10000
 #define FEN_MAX INT64_C(100000000000)
 

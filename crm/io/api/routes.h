@@ -1,5 +1,5 @@
 /* Declares the routes of trib-crm's API and their handlers, which api/routes.py generates from
- * api/hq.json. Only HQ can make these calls. */
+ * api/hq/. Only HQ can make these calls. */
 #ifndef TRIB_CRM_ROUTES_H
 #define TRIB_CRM_ROUTES_H
 

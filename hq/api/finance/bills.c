@@ -64,7 +64,7 @@ static const char *skip_name(const char *p, char end)
 	return p != NULL && n <= NAME_MAX_BYTES && p[n] == end ? p + n + 1 : NULL;
 }
 
-/* Lines are text, as api/hq.json describes it: a month has millions, and an object for each would cost our
+/* Lines are text, as api/hq/ describes it: a month has millions, and an object for each would cost our
  * loop ten times as much. */
 static bool are_lines(const char *p)
 {

@@ -56,7 +56,7 @@ void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t
 
 	if (len == 0 || len > MEMBER_RECORD_MAX ||
 	    sodium_pad(&len, plain, len, BLOCK_BYTES, sizeof(plain)) != 0)
-		abort(); /* member_read() or api/hq.json has bounded each field */
+		abort(); /* member_read() or api/hq/ has bounded each field */
 	derive(&h->keys, SUBKEY_SEAL, key);
 	randombytes_buf(sealed, NONCE_BYTES);
 	crypto_aead_xchacha20poly1305_ietf_encrypt(sealed + NONCE_BYTES, &n, plain, len, account,

@@ -11,9 +11,9 @@ import unittest
 import pytest
 
 from contract import Contract
-from harness import TOP, Chain, ChainError, Numbered, http, wait_until
+from harness import BUILD, TOP, Chain, ChainError, Numbered, http, wait_until
 
-TILLS = Contract(f"{TOP}/api/openapi.json")
+TILLS = Contract(f"{BUILD}/api/openapi.json")
 PIN = "482913"
 
 

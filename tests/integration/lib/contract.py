@@ -1,4 +1,4 @@
-"""Reads the tills' contract, api/openapi.json, and checks answers by it.
+"""Reads the tills' contract, api/till/, and checks answers by it.
 
 A later version may add fields to answers, so the contract does not forbid other fields. The tests
 do: here an answer with a field that the contract does not name is an error.
@@ -12,9 +12,9 @@ import re
 import jsonschema
 from jsonschema.exceptions import best_match
 
-from harness import TOP
+from harness import BUILD
 
-PATH = os.path.join(TOP, "api/openapi.json")
+PATH = os.path.join(BUILD, "api/openapi.json")
 METHODS = ("get", "post", "put", "delete")
 # Our own headers. An answer may have them only where the contract says so.
 OWN_HEADERS = ("Trib-Witness", "Idempotent-Replayed", "Retry-After", "WWW-Authenticate")

@@ -1,4 +1,4 @@
-"""HQ's contract, api/hq.json; and an HQ with dual approval switched on."""
+"""HQ's contract, api/hq/; and an HQ with dual approval switched on."""
 
 import json
 import os
@@ -8,7 +8,7 @@ import time
 import unittest
 
 from contract import Broken, Contract
-from harness import TOP, Chain, Numbered, http, wait_until
+from harness import BUILD, Chain, Numbered, http, wait_until
 from wire import blake2b, read_node_keys
 
 WHY = {"reason": "a test"}
@@ -48,7 +48,7 @@ class HqContract(Contract):
                 for line in self.errors(response["content"][content_type]["schema"], value)}
 
 
-HQ = HqContract(os.path.join(TOP, "api/hq.json"))
+HQ = HqContract(os.path.join(BUILD, "api/hq.json"))
 
 
 class HqCase(Numbered, unittest.TestCase):

@@ -1,4 +1,4 @@
-"""Makes valid and wrong requests for a call of api/hq.json from its schemas. It shares no code with api/routes.py.
+"""Makes valid and wrong requests for a call of api/hq/ from its schemas. It shares no code with api/routes.py.
 
 A request is {"path": {…}, "query": {…}, "body": {…}}. An argument's place is a tuple such as ("body", "rows", 0)."""
 

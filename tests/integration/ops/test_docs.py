@@ -107,7 +107,7 @@ class Languages(unittest.TestCase):
                 self.assertEqual(english, chinese)
 
     def test_a_store_s_page_quotes_what_tills_say(self):
-        with open(os.path.join(TOP, "api/openapi.json"), encoding="utf-8") as f:
+        with open(os.path.join(BUILD, "api/openapi.json"), encoding="utf-8") as f:
             parts = json.load(f)["components"]
         said = [e["value"]["error"]["message"] for e in parts["examples"].values()
                 if "error" in e["value"]]
@@ -144,7 +144,8 @@ class Languages(unittest.TestCase):
     @pytest.mark.quick
     def test_links_lead_somewhere(self):
         for path in sorted({*all_pages(), *map(translation_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
-                            "CHANGELOG.md", "CONTRIBUTING.md", *find("SECURITY*.md"), *find("docs/**/*.md")}):
+                            "CHANGELOG.md", "CONTRIBUTING.md", *find("SECURITY*.md"), *find("*/README.md"),
+                            *find("docs/**/*.md")}):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 links = re.findall(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)", f.read())
             self.assertTrue(links or path.startswith("docs/internals/"), path)

@@ -1,4 +1,4 @@
-"""HQ and trib-crm treat each call as api/hq.json describes it. All requests are made from that contract, and go to one
+"""HQ and trib-crm treat each call as api/hq/ describes it. All requests are made from that contract, and go to one
 chain. A test collects its faults, so that one run shows them all."""
 
 import base64

@@ -1,4 +1,4 @@
-"""Each role makes each call of api/hq.json. The results must match the table in the admin guide."""
+"""Each role makes each call of api/hq/. The results must match the table in the admin guide."""
 
 import base64
 import itertools

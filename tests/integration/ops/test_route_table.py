@@ -1,4 +1,5 @@
-"""Shows that api/routes.py makes a route of the recipe's example, and that it refuses a contract with a mistake."""
+"""Shows that api/routes.py makes a route of the recipe's example, and that the build refuses a contract with a
+mistake."""
 
 import json
 import pathlib
@@ -7,18 +8,47 @@ import sys
 import tempfile
 import unittest
 
-from harness import TOP
+from harness import BUILD, TOP
 
 sys.path.insert(0, f"{TOP}/api")
+import contracts  # noqa: E402
 import routes  # noqa: E402
 
 RECIPE = pathlib.Path(TOP, "docs/internals/project/hq-api.md").read_text("utf-8").partition("## Adding a call")[2]
 EXAMPLE = dict(re.findall(r"```(\w+)\n(.*?)```", RECIPE, re.DOTALL))
-CALL = json.loads("{" + EXAMPLE["json"] + "}") | {"responses": {"200": {}}}
+CALL = contracts.merge({"example": EXAMPLE["yaml"]}) | {"responses": {"200": {}}}
 
 
 def with_filter(name, **schema):
     return CALL | {"parameters": [*CALL["parameters"], {"name": name, "in": "query", "schema": schema}]}
+
+
+class Merge(unittest.TestCase):
+    def test_files_add_to_paths_and_components(self):
+        merged = contracts.merge({"a/b.yaml": "paths: {/b: 2}\ncomponents: {schemas: {B: 2}}",
+                                  "a/base.yaml": "openapi: 3.1.0\npaths: {/a: 1}\ncomponents: {schemas: {A: 1}}"})
+
+        self.assertEqual(json.dumps(merged), json.dumps(
+            {"openapi": "3.1.0", "paths": {"/a": 1, "/b": 2}, "components": {"schemas": {"A": 1, "B": 2}}}))
+
+    def test_only_what_json_reads_otherwise_is_no_string(self):
+        merged = contracts.merge({"a.yaml": "200: [no, 0101, 2027-01-31, 12:30, '7', 7, -0.5, true, null]"})
+
+        self.assertEqual(merged, {"200": ["no", "0101", "2027-01-31", "12:30", "7", 7, -0.5, True, None]})
+
+    def test_each_mistake_is_named_with_its_file(self):
+        first = "info: 1\npaths: {/a: {get: 1}}\ncomponents: {schemas: {A: 1}}"
+        mistakes = {"x:\n  y: 1\n  y: 2": ":3: the key y is repeated",
+                    "x: {description: One, and two}": ":1: the key and two has no value",
+                    "paths: {/a: {post: 1}}": ": another file defines /a too",
+                    "components: {schemas: {A: 1}}": ": another file defines A too",
+                    "info: 1": ": another file defines info too",
+                    "x: [": ": while parsing",
+                    "# nothing": ": it must have"}
+
+        for text, words in mistakes.items():
+            with self.assertRaisesRegex(contracts.MergeError, f"^b.yaml{words}", msg=words):
+                contracts.merge({"a.yaml": first, "b.yaml": text})
 
 
 class Generator(unittest.TestCase):
@@ -27,13 +57,22 @@ class Generator(unittest.TestCase):
         path = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()), "example.sql")
         path.write_text(EXAMPLE["sql"])
         cls.statements = routes.SqlFile(str(path)).statements
-        cls.contract = json.loads(pathlib.Path(TOP, "api/hq.json").read_text("utf-8"))
+        cls.contract = json.loads(pathlib.Path(BUILD, "api/hq.json").read_text("utf-8"))
 
     def source(self, call):
         return routes.Table(self.contract | {"paths": {"/v1/codes": {"get": call}}}, "hq", self.statements).source()
 
     def test_a_list_needs_only_the_contract_and_a_statement(self):
         self.assertRegex(self.source(CALL), r'"/v1/codes".*RIGHT_STORES.*call_run_for_page.*via_reader.*LIMIT \$3')
+
+    def test_a_literal_path_comes_before_one_with_a_parameter(self):
+        code = {"name": "code", "in": "path", "schema": {"type": "string", "maxLength": 9}}
+        paths = {"/v1/codes/{code}": {"get": CALL | {"parameters": [*CALL["parameters"], code]}},
+                 "/v1/codes/export": {"get": CALL}}
+
+        source = routes.Table(self.contract | {"paths": paths}, "hq", self.statements).source()
+
+        self.assertEqual(re.findall(r'"/v1/codes/(.*?)"', source), ["export", "{}"])
 
     def test_each_mistake_is_named_with_its_call(self):
         mistakes = {

@@ -1,5 +1,5 @@
 """A store manager and a franchisee get nothing of another store. Their store is 0101. Store ZQ77 is in the same region,
-belongs to another legal entity, and has data that cannot be mistaken. All requests are made from api/hq.json."""
+belongs to another legal entity, and has data that cannot be mistaken. All requests are made from api/hq/."""
 
 import concurrent.futures
 import io

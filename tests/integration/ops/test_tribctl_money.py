@@ -12,7 +12,7 @@ import pytest
 
 import sheets
 from fake_service import Service
-from harness import BUILD, TOP
+from harness import BUILD
 from tribctl_help import all_commands
 
 ACCOUNT = "a" * 26
@@ -114,7 +114,7 @@ class ContractAnswers:
     number of seven digits; `fields` says in which schema and field it stands."""
 
     def __init__(self, path):
-        with open(os.path.join(TOP, path), encoding="utf-8") as f:
+        with open(os.path.join(BUILD, path), encoding="utf-8") as f:
             self.contract = json.load(f)
         self.fields, self.numbers = {}, itertools.count(7000001)
 

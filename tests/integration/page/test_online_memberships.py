@@ -9,13 +9,13 @@ import pathlib
 import pytest
 
 from contract import Contract
-from harness import TOP, http, wait_until
+from harness import BUILD, http, wait_until
 from member_page import PIN
 from payment_case import GATEWAYS, RULES, WHY, PaymentCase
 from payment_gateways import MERCHANTS
 from tier_rules import publish, wait_queued
 
-TILLS = Contract(f"{TOP}/api/openapi.json")
+TILLS = Contract(f"{BUILD}/api/openapi.json")
 PRICE = 2500
 PLANS = {"tiers": [{"name": "silver"}, {"name": "gold"}], "memberships": [
     {"id": "month", "name": "金卡月卡", "tier": "gold", "months": 1, "price": PRICE},

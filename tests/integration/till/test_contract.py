@@ -1,6 +1,6 @@
 """The tills' contract against the running agent: every call, every answer that a client can cause.
 
-Each test of `Calls` makes one operation of api/openapi.json give all its answers. We check every
+Each test of `Calls` makes one operation of api/till/ give all its answers. We check every
 answer by the contract (status, code, headers, body; see contract.py). An answer that is not in the
 contract fails the test at once; one that is in it but never came fails the test at its end.
 """

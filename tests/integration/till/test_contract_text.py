@@ -12,7 +12,7 @@ import pytest
 
 import npm
 from contract_case import CONTRACT, ELSEWHERE, Case
-from harness import TOP, scratch_dir
+from harness import BUILD, TOP, scratch_dir
 
 
 class Document(unittest.TestCase):
@@ -172,7 +172,7 @@ class Redocly(Packages):
         return npm.run(self.folder, npm.REDOCLY, "lint", "--config", "redocly.yaml", *paths)
 
     def test_the_contract_is_clean_by_the_recommended_rules(self):
-        status, output = self.lint(os.path.join(TOP, "api/openapi.json"), os.path.join(TOP, "api/hq.json"),
+        status, output = self.lint(os.path.join(BUILD, "api/openapi.json"), os.path.join(BUILD, "api/hq.json"),
                                    "till.arazzo.yaml")
         self.assertEqual(status, 0, output)
 
@@ -210,7 +210,7 @@ class GeneratedClient(Packages):
         with open(os.path.join(folder, "package.json"), "w", encoding="ascii") as f:
             json.dump({"type": "module"}, f)
         os.symlink(os.path.join(self.folder, "node_modules"), os.path.join(folder, "node_modules"))
-        status, output = npm.run(self.folder, npm.GENERATOR, os.path.join(TOP, "api/openapi.json"),
+        status, output = npm.run(self.folder, npm.GENERATOR, os.path.join(BUILD, "api/openapi.json"),
                                  "-o", "contract.ts", cwd=folder)
         self.assertEqual(status, 0, output)
         self.assertEqual(npm.run(self.folder, npm.COMPILER, cwd=folder), (0, ""))

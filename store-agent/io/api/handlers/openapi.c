@@ -3,7 +3,7 @@
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
 
-/* api/openapi.json, as it was at build time. */
+/* The contract that the build has merged from api/till/. */
 static const unsigned char contract[] = {
 #include "openapi.json.h"
 };

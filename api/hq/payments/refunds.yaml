@@ -1,0 +1,268 @@
+# Refunds to payers, and HQ's refund of a sale.
+paths:
+  /v1/transactions/{txn}/refund:
+    get:
+      operationId: previewRefund
+      tags: [Cards]
+      summary: Show what the refund of a sale would put onto its card
+      description: >-
+        Changes nothing. Without `amount`, it shows all that is left, or a membership's unused days. Refusals:
+        `no_sale`, `walk_in_sale`, `refund_exceeds_sale`, `holder_offline`, `account_closed`, `in_old_system`,
+        `seller_takes_no_top_ups`.
+      x-title: [试算消费退款, Preview the refund of a sale]
+      x-rights: [cards]
+      x-flags: [logged]
+      x-handler: call_refund_sale
+      parameters:
+        - {name: txn, in: path, required: true, schema: {type: string, maxLength: 64}}
+        - {name: amount, in: query, schema: {type: integer, minimum: 1, maximum: 1000000000000, description: In fen.}}
+      responses:
+        '200':
+          description: The answer.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SaleRefund'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+    post:
+      operationId: refundSale
+      tags: [Cards]
+      summary: Propose to refund a sale onto its own account, and its store payments to their payers
+      description: >-
+        The refusals are those of `previewRefund`. After the approval, HQ recalls the receipt from its holder, which may
+        take 15 seconds. It refunds nothing if the receipt has had another refund since the proposal.
+      x-title: [消费退款, Refund a sale]
+      x-rights: [change_cards, propose]
+      x-handler: call_refund_sale
+      parameters:
+        - {name: txn, in: path, required: true, schema: {type: string, maxLength: 64}}
+        - {$ref: '#/components/parameters/key'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [amount, reason]
+              properties:
+                amount: {type: integer, minimum: 1, maximum: 1000000000000, description: In fen.}
+                reason: {$ref: '#/components/schemas/Reason'}
+              additionalProperties: false
+      responses:
+        '202':
+          description: The proposal. Where one user is enough, it has its outcome already.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Proposal'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/transactions/{txn}/refundable:
+    get:
+      operationId: previewTopUpRefund
+      tags: [Cards]
+      summary: Show what the refund of a top-up would pay now, for each cause
+      x-title: [试算充值退款, Preview the refund of a top-up]
+      x-rights: [cards]
+      x-flags: [logged]
+      x-handler: call_preview_top_up_refund
+      parameters: [{name: txn, in: path, required: true, schema: {type: string, maxLength: 64}}]
+      responses:
+        '200':
+          description: The answer.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [customer, merchant]
+                properties:
+                  customer: {type: integer, description: In fen.}
+                  merchant: {type: integer, description: In fen.}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/refund-claims:
+    post:
+      operationId: claimRefund
+      tags: [Proposals]
+      summary: >-
+        Note a top-up or store credit of a closed store or of ONLINE, or a transferred package, that HQ is to refund
+      x-title: [登记由总部办理的充值退款, Claim a top-up’s refund from HQ]
+      x-rights: [cards, propose]
+      x-handler: call_claim_refund
+      parameters: [{$ref: '#/components/parameters/key'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason, txn]
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+                txn: {type: string, minLength: 1, maxLength: 48, pattern: '^[A-Za-z0-9_.-]+$'}
+                cause:
+                  type: string
+                  enum: [customer, merchant]
+                  description: By default `merchant` for a closed store, and `customer` for ONLINE.
+              additionalProperties: false
+      responses:
+        '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Claim'}}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/crm/accounts/{account}/payments/{number}/refund:
+    post:
+      operationId: refundOnlinePayment
+      tags: [CRM]
+      summary: Refund what is left of an online payment
+      description: >-
+        Returns at once with the state `refunding`. trib-crm refunds the top-up at ONLINE, and then its `paid_out` at
+        the gateway. If ONLINE refuses, the payment is `credited` again, with a `reason`. A repeat changes nothing. Each
+        payment counts once against the user's quota `online_refunds`: 409 `quota_exceeded`. 409 `payment_not_credited`:
+        there is nothing to refund.
+      x-title: [退回在线支付, Refund an online payment]
+      x-rights: [change_cards]
+      x-handler: call_refund_online_payment
+      x-crm-handler: call_refund_payment
+      parameters:
+        - {$ref: '#/components/parameters/accountInPath'}
+        - {name: number, in: path, required: true, schema: {type: string, minLength: 1, maxLength: 64}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [cause, reason]
+              properties:
+                cause: {type: string, enum: [customer, merchant]}
+                reason: {$ref: '#/components/schemas/Reason'}
+              additionalProperties: false
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/OnlinePayment'}}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/crm/refunds:
+    get:
+      operationId: listGatewayRefunds
+      tags: [Finance]
+      summary: List the refunds that gateways pay, the newest first
+      x-rights: [books]
+      x-crm-statement: list_refunds
+      parameters:
+        - {name: only, in: query, description: Only those that need finance., schema: {type: string, enum: [waiting]}}
+        - name: store
+          in: query
+          description: Only those that this store has made.
+          schema: {type: string, format: store}
+        - name: number
+          in: query
+          description: Of the payment, the refund or the receipt.
+          schema: {type: string, minLength: 1, maxLength: 64}
+        - name: cursor
+          in: query
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 40
+            pattern: ^(0|RF[0-9A-Za-z]*)$
+            x-hint: [须为上一页的 next, must be `next` of the page before]
+            default: '0'
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items, next]
+                properties:
+                  items: {type: array, items: {$ref: '#/components/schemas/GatewayRefund'}}
+                  next: {type: [string, 'null']}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/crm/refunds/decide:
+    post:
+      operationId: decideGatewayRefunds
+      tags: [Finance]
+      summary: 'Release refunds, mark them as paid by hand, or decline them: all, or none'
+      description: "409 `refund_not_waiting`: the action is not among a refund's `actions`. 404 `no_such_refund`."
+      x-title: [处理原路退款, Decide about refunds to payers]
+      x-rights: [books, propose]
+      x-crm-statement: decide_refunds
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ids, action, reason]
+              properties:
+                ids: {type: array, minItems: 1, maxItems: 100, items: {type: string, minLength: 1, maxLength: 40}}
+                action: {type: string, enum: [release, pay_by_hand, decline]}
+                reason: {$ref: '#/components/schemas/Reason'}
+              additionalProperties: false
+      responses:
+        '200':
+          description: Done.
+          content: {application/json: {schema: {type: object, required: [count], properties: {count: {type: integer}}}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+components:
+  schemas:
+    Claim:
+      type: object
+      required: [exception]
+      properties: {exception: {type: integer}}
+
+    SaleRefund:
+      type: object
+      required: [account, store, amount, txn, refundable, to_balance, credited, uses_returned, coupons_returned,
+        points_change, points_waived]
+      properties:
+        account: {type: string}
+        store: {type: string, description: The store that sold.}
+        amount: {type: integer, description: In fen.}
+        txn: {type: string, description: The sale that is refunded.}
+        refundable: {type: integer, description: 'What is left of its receipt before the refund, in fen.'}
+        to_balance:
+          type: integer
+          description: What the balance gains, in fen. Bonus that has expired is not part of it.
+        credited: {type: integer, description: The part of that which other tenders had paid. It is new stored value.}
+        uses_returned: {type: integer, description: Of a package.}
+        coupons_returned: {type: integer}
+        points_change: {type: integer}
+        refunded_to_payer:
+          type: integer
+          description: 'The fen that a gateway returns to the payer of a store payment. Absent: none.'
+        points_waived: {type: integer, description: 'Points that the sale has earned, and that HQ cannot take back.'}
+
+    GatewayRefund:
+      type: object
+      required: [id, at, kind, store, gateway, amount, state, reason, payment_ref, number, txn, decided_by, note,
+        actions]
+      properties:
+        id: {type: string}
+        at: {type: string, format: date-time}
+        kind: {type: string, enum: [payout, void, check, online]}
+        store: {type: [string, 'null'], description: 'That has refunded or voided; null: HQ.'}
+        gateway: {type: string, enum: [wechat, alipay]}
+        amount: {type: integer, description: In fen.}
+        state:
+          type: string
+          enum: [new, invalid, held, requested, refused, accepted, abnormal, refunded, paid_by_hand, declined]
+        reason:
+          type: [string, 'null']
+          description: "Why it has not ended: a code of the kind `refund_reason` in `api/words.json`, or the gateway's."
+        payment_ref: {type: string, description: The payment's number at the gateway.}
+        number:
+          type: string
+          description: The refund's number at the gateway. It changes if the gateway closes the refund.
+        txn: {type: [string, 'null'], description: Of the payout.}
+        decided_by: {type: [string, 'null']}
+        note: {type: [string, 'null'], description: That user's reason.}
+        actions:
+          type: array
+          items: {type: string, enum: [release, pay_by_hand, decline]}
+          description: What finance may do now.
