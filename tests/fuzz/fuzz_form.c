@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
-#include "crm/io/page/form.h"
+#include "crm/io/page/common/form.h"
 #include "tests/fuzz/fuzz.h"
 
 #define VALUE_BYTES 64

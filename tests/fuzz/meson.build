@@ -45,7 +45,7 @@ foreach name, parts : {
   'entry': [[], common_io, [], []],
   'ingest': [['messages.c'], [hq_core, common_io], [], []],
   'rules': [[], common_io, [], []],
-  'form': [files('../../crm/io/page/form.c'), common_io, [], []],
+  'form': [files('../../crm/io/page/common/form.c'), common_io, [], []],
   'member_code': [[], common_io, [], []],
   'validator': [[hq_schemas], common_call, [], []],
   'export': [[], common_import, [], []],

@@ -10,7 +10,7 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/appointment_errors.h"
 #include "crm/io/note_key.h"
-#include "crm/io/page/request.h"
+#include "crm/io/page/common/request.h"
 #include "crm/io/api/appointments.sql.h"
 
 #define DAYS_MAX 365

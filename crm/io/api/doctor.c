@@ -9,7 +9,7 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/sender.h"
 #include "crm/io/online/day_closer.h"
-#include "crm/io/page/codes.h"
+#include "crm/io/page/profile/codes.h"
 #include "crm/io/payments/bill_fetcher.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/gateway_client.h"

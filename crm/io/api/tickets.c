@@ -2,7 +2,7 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/note_key.h"
-#include "crm/io/page/request.h"
+#include "crm/io/page/common/request.h"
 #include "crm/io/api/tickets.sql.h"
 
 /* The statement has written one ticket, or a list of them. */

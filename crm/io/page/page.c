@@ -8,12 +8,12 @@
 #include "crm/io/brand/brand.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
-#include "crm/io/page/admission.h"
-#include "crm/io/page/frame.h"
-#include "crm/io/page/html.h"
+#include "crm/io/page/common/admission.h"
+#include "crm/io/page/common/frame.h"
+#include "crm/io/page/common/html.h"
 #include "crm/io/page/routes.h"
-#include "crm/io/page/stores.h"
-#include "crm/io/page/wechat.h"
+#include "crm/io/page/sign_in/stores.h"
+#include "crm/io/page/profile/wechat.h"
 
 #define PRUNE_S 3600.
 

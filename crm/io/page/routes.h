@@ -2,7 +2,7 @@
 #ifndef TRIB_CRM_PAGE_ROUTES_H
 #define TRIB_CRM_PAGE_ROUTES_H
 
-#include "crm/io/page/request.h"
+#include "crm/io/page/common/request.h"
 
 struct page_route {
 	const char *method, *path;

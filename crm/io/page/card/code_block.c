@@ -1,0 +1,152 @@
+#include "crm/io/page/card/code_block.h"
+
+#include <qrencode.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "common/core/member_code.h"
+#include "common/io/xalloc.h"
+#include "crm/io/hq_client.h"
+#include "crm/io/page/common/html.h"
+#include "crm/io/page/common/offers.h"
+#include "crm/io/page/card/pass.h"
+#include "crm/io/providers/provider.h"
+
+#define QR_VERSION 3 /* 29 by 29 modules */
+#define QR_MARGIN 4
+#define RELOADS_MAX 10
+#define CALLS_MAX 64 /* a third of the requests that may run (CR23) */
+
+static int n_calls;
+static bool
+	is_hq_offline; /* the last call got no answer; then only one page at a time waits for HQ */
+
+static void on_code(void *ctx, const struct http_result *result)
+{
+	struct page_request *r = ctx;
+
+	n_calls--;
+	is_hq_offline = result->outcome != HTTP_ANSWERED;
+	if (result->status == 200)
+		r->member_code = json_loadb(result->body, result->len, 0, NULL);
+	(void)pass_drop_if_ended(r, r->member_code);
+	if (r->d->workers.is_stopped)
+		page_fail(r, "shutting down");
+	else
+		r->after_steps(r);
+}
+
+void code_block_fetch(struct page_request *r, page_handler *next)
+{
+	if (!pass_is_in_cookie(r) || n_calls >= (is_hq_offline ? 1 : CALLS_MAX)) {
+		next(r);
+		return;
+	}
+	n_calls++;
+	r->after_steps = next;
+	hq_client_call_within(r->d, "POST", PASS_CODES_PATH, pass_code_request(r, "pay"),
+			      (long)config_int(r->d->config, "crm", "member_code_wait_ms"), on_code,
+			      r);
+}
+
+/* A code has some 700 numbers, for which printf() is slow. */
+static void add_number(struct sqltext *t, const char *before, int n)
+{
+	char digits[12], *end = digits + sizeof(digits), *p = end;
+
+	do {
+		*--p = (char)('0' + n % 10);
+		n /= 10;
+	} while (n > 0);
+	sqltext_add(t, before);
+	sqltext_add_part(t, p, (size_t)(end - p));
+}
+
+/* Each run of dark modules in a row is one stroke. */
+void code_block_add_qr(struct page_request *r, const char *code, const char *label)
+{
+	QRcode *qr = xcheck(QRcode_encodeString(code, QR_VERSION, QR_ECLEVEL_Q, QR_MODE_8, 1));
+	int side = qr->width + 2 * QR_MARGIN;
+
+	html(r, "<svg class=qr role=img aria-label=\"%s\" data-code=\"%s\"", label, code);
+	sqltext_addf(&r->html, " viewBox=\"0 0 %d %d\"><path d=\"", side, side);
+	for (int y = 0; y < qr->width; y++) {
+		for (int x = 0; x < qr->width; x++) {
+			int from = x;
+
+			while (x < qr->width && (qr->data[y * qr->width + x] & 1) != 0)
+				x++;
+			if (x == from)
+				continue;
+			add_number(&r->html, "M", from + QR_MARGIN);
+			add_number(&r->html, " ", y + QR_MARGIN);
+			add_number(&r->html, ".5h", x - from);
+		}
+	}
+	html(r, "\"/></svg>");
+	QRcode_free(qr);
+}
+
+/* The address counts the reloads, so that a page which was left open stops asking HQ. */
+static void add_reload(struct page_request *r)
+{
+	const char *given = http_query(r->req, "reload");
+	long n = given != NULL && page_is_digits(given, 1, 2) ? strtol(given, NULL, 10) : 0;
+	char header[48];
+
+	snprintf(header, sizeof(header), "60; url=/?reload=%ld", n + 1);
+	if (n < RELOADS_MAX)
+		http_reply_header(r->req, "Refresh", header);
+	html(r, " · <a href=/>%s</a>", tr(r, "刷新", "Reload"));
+}
+
+static void add_validity(struct page_request *r)
+{
+	time_t until_s = crm_wall_ms() / 1000 + MEMBER_CODE_FRESH_S;
+	char until[8];
+
+	strftime(until, sizeof(until), "%H:%M", localtime_r(&until_s, &(struct tm){ 0 }));
+	html(r, tr(r, "%s 前免密，单日限 %s", "No PIN until %s, up to %s a day"), until,
+	     offer_yuan(page_int(r->member_code, "code_limit")).text);
+}
+
+static void add_hint(struct page_request *r, const struct member_code *code, const json_t *page)
+{
+	if (code->hq_tag != 0) {
+		add_validity(r);
+		add_reload(r);
+	} else if (pass_is_in_cookie(r) && r->member_code == NULL) {
+		html(r, "%s",
+		     tr(r, "暂时无法免密，付款需输入密码", "For now, paying needs your PIN"));
+		add_reload(r);
+	} else if (json_is_false(json_object_get(page, "has_pin"))) {
+		html(r, "%s",
+		     tr(r, "凭此码付款，请先到门店设置支付密码",
+			"To pay by this code, first set a PIN in a store"));
+	} else {
+		html(r, "%s", tr(r, "付款需输入密码", "Paying needs your PIN"));
+		if (pass_limit_minor(r) > 0)
+			html(r, " · <a href=/pass>%s</a>",
+			     tr(r, "开启小额免密", "Pay without PIN"));
+	}
+}
+
+void code_block_add(struct page_request *r, const json_t *page)
+{
+	char text[MEMBER_CODE_DIGITS + 1];
+	uint8_t id[ACCOUNT_ID_BYTES];
+	struct member_code code;
+
+	if (account_parse(r->account, id) < 0)
+		return;
+	if (member_code_parse(provider_text(r->member_code, "code"), &code) < 0)
+		code = member_code_of(MEMBER_CODE_PAY, id, crm_wall_ms() / 1000);
+	member_code_format(&code, text);
+	html(r, "<div class=code>");
+	code_block_add_qr(r, text, tr(r, "会员码", "Member code"));
+	html(r, "<b>%s</b><small>",
+	     tr(r, "结账时出示，可积分、用券、付款", "Show this code when you pay"));
+	add_hint(r, &code, page);
+	html(r, "</small></div>");
+}

@@ -1,0 +1,330 @@
+/* A member cancels a package at HQ, or a membership at the store ONLINE. The money goes onto the card.
+ *
+ * Invariants
+ *   CR20  The page first shows the refund and what is lost. The call repeats that amount, and fails if it has changed.
+ *
+ * An item's id is a package's lot, or the txn of a membership's sale. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/date.h"
+#include "common/io/time_zone.h"
+#include "crm/io/hq_client.h"
+#include "crm/io/messages/contact_key.h"
+#include "crm/io/online/till_client.h"
+#include "crm/io/page/common/html.h"
+#include "crm/io/page/routes.h"
+#include "crm/io/providers/provider.h"
+
+#define ID_BYTES 64
+#define REASON "会员自助 By the member"
+
+static bool is_package(const json_t *item)
+{
+	return json_object_get(item, "lot") != NULL;
+}
+
+static const char *id_of(const json_t *item)
+{
+	return provider_text(item, is_package(item) ? "lot" : "txn");
+}
+
+/* Shows that we have offered this member this amount for this item. The same offer always has the same token, so it is
+ * also the order number of a membership's refund. */
+static struct contact_hash offer_token(const struct page_request *r, const char *id,
+				       const char *amount)
+{
+	char offer[ACCOUNT_TEXT_BYTES + 2 * ID_BYTES];
+
+	snprintf(offer, sizeof(offer), "%s %s %s", r->account, id, amount);
+	return contact_key_hash("cancellation", offer);
+}
+
+static void reply_with_links(struct page_request *r, const char *title)
+{
+	html(r, "<nav><a href=\"/tickets?kind=cancellation\">%s</a></nav>",
+	     tr(r, "因商家原因退款，或有其他问题？联系客服",
+		"Is it our fault, or do you need help? Write to our support"));
+	page_reply(r, title);
+}
+
+/* ---- the list ---- */
+
+/* Returns how many rows the list has now. The first row opens its section. */
+static size_t add_items(struct page_request *r, json_t *items, size_t n)
+{
+	char path[16 + ID_BYTES], note[64];
+	json_t *item;
+	size_t i;
+
+	json_array_foreach(items, i, item)
+	{
+		if (!is_package(item) && json_integer_value(json_object_get(item, "refund")) == 0)
+			continue;
+		if (n++ == 0)
+			html(r, "<section class=list>");
+		if (is_package(item))
+			snprintf(note, sizeof(note), tr(r, "剩余 %s 次", "%s left"),
+				 html_count(item, "uses_left").text);
+		else
+			snprintf(note, sizeof(note), tr(r, "至 %s", "until %s"),
+				 provider_text(item, "last_day"));
+		snprintf(path, sizeof(path), "/cancel?id=%s", id_of(item));
+		html_link_row(r, path, is_package(item) ? ICON_COUPON : ICON_CROWN,
+			      provider_text(item, "name"), note);
+	}
+	return n;
+}
+
+static void show_list(struct page_request *r, json_t *answer)
+{
+	size_t n = add_items(r, json_object_get(answer, "packages"), 0);
+
+	if (add_items(r, json_object_get(answer, "memberships"), n) > 0)
+		html(r, "</section>");
+	else
+		html_empty(r, ICON_WALLET,
+			   tr(r, "您没有可以退的次卡或付费会员。",
+			      "You have no package or membership to cancel."));
+	html(r, "<p class=note>%s</p>",
+	     tr(r, "如需退回卡内余额，请到门店办理，或联系客服。转卡给他人也可到门店办理。",
+		"To get your balance back, or to transfer a card to somebody, ask a store, or write to our support."));
+	reply_with_links(r, tr(r, "退卡退款", "Cancellations and refunds"));
+}
+
+void page_list_cancellations(struct page_request *r)
+{
+	page_call_member(r, "GET", "/entitlements", NULL, show_list);
+}
+
+/* ---- a refusal ---- */
+
+/* A call without an answer may still succeed, and so may an earlier one that is under way. */
+static void refuse(struct page_request *r, const struct http_result *result, const json_t *answer)
+{
+	const json_t *error = json_object_get(answer, "error");
+	const char *code = provider_text(error, "code");
+	char why[256];
+
+	if (result->status < 400 || result->status >= 500 || result->status == 401 ||
+	    strcmp(code, "order_in_progress") == 0) {
+		page_fail(r, hq_client_why(result, why, sizeof(why)));
+		return;
+	}
+	if (strcmp(code, "amount_differs") == 0 || strcmp(code, "refund_exceeds_sale") == 0 ||
+	    strcmp(provider_text(error, "param"), "amount") == 0)
+		page_set_error(
+			r, 409, "可退金额已有变化，本次未退款。请重新查看后再确认。",
+			"The refund has changed, so we have cancelled nothing. Please look at it again.");
+	else if (strcmp(code, "package_offline") == 0 || strcmp(code, "insufficient_here") == 0)
+		page_set_error(
+			r, 409, "相关门店暂未联网，本次未退款。请稍后再试，或联系客服。",
+			"A store that is involved is offline, so we have cancelled nothing. Try again later.");
+	else if (strcmp(code, "limit_exceeded") == 0 ||
+		 strcmp(provider_text(error, "param"), "to") == 0)
+		page_set_error(
+			r, 409,
+			"这笔退款不能存入卡内余额，本次未退款。请到售卡门店办理，或联系客服。",
+			"This refund cannot go onto your card. Ask the store that sold it, or write to our support.");
+	else
+		page_set_error(r, 409, "无法在线办理，本次未退款。请联系客服。",
+			       "This cannot be cancelled online. Please write to our support.");
+	page_list_cancellations(r);
+}
+
+/* ---- the consequences; r->kept is the item ---- */
+
+static void show_offer(struct page_request *r, const json_t *quote, const char *field)
+{
+	struct html_number amount = html_count(quote, field);
+
+	if (strcmp(amount.text, "0") == 0) {
+		html(r, "<p class=note>%s</p>",
+		     tr(r, "已没有可退的金额。", "Nothing is left to refund."));
+	} else {
+		html(r, "<section><p>%s</p>",
+		     tr(r,
+			"退款将存入您的会员卡余额，长期有效。如需退回现金或原支付方式，请不要在此确认，改为联系售卡门店或客服。",
+			"The money goes onto your card, and never expires. If you want it paid out, do not confirm "
+			"here, but ask the store that sold it, or our support."));
+		html(r, "<p><small>%s</small></p>",
+		     tr(r,
+			"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
+			"他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限。",
+			"But what your balance paid returns as the principal and bonus that it was, with "
+			"their last days. Bonus that has expired does not return. If a package was "
+			"transferred to you, that part returns as bonus first, up to the bonus of its top-up."));
+		html_begin_form(r, "/cancel");
+		html(r,
+		     "<input type=hidden name=id value=\"%s\"><input type=hidden name=amount value=\"%s\">",
+		     id_of(r->kept), amount.text);
+		html(r, "<input type=hidden name=offer value=\"%s\">",
+		     offer_token(r, id_of(r->kept), amount.text).hex);
+		html(r, "<p class=hot>%s</p>", tr(r, "确认后不能撤销。", "This cannot be undone."));
+		html_end_form(r, is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
+						       tr(r, "终止已付费的会员期并退款",
+							  "Cancel the paid period for a refund"));
+		html(r, "</section>");
+	}
+	reply_with_links(r, provider_text(r->kept, "name"));
+}
+
+static void add_refund(struct page_request *r, const json_t *quote, const char *field)
+{
+	html(r, "<section><h2>%s</h2><strong>%s</strong><dl>", tr(r, "可退金额", "Refund"),
+	     html_yuan(quote, field).text);
+}
+
+static void show_package(struct page_request *r)
+{
+	const json_t *refund = json_object_get(r->kept, "refund");
+
+	add_refund(r, refund, "customer");
+	html_row(r, tr(r, "将作废的次数", "Uses that you lose"),
+		 html_count(r->kept, "uses_left").text);
+	html_row(r, tr(r, "扣回的积分", "Points that you lose"), "0");
+	html(r,
+	     tr(r,
+		"</dl><p><small>已用的次数按单次原价 %s 从实付金额中扣除。退回的金额留在卡内，等级不受影响。</small></p></section>",
+		"</dl><p><small>Each use that you have had comes off your payment at the list price of %s. The "
+		"refund stays on your card, so it does not change your tier.</small></p></section>"),
+	     html_yuan(r->kept, "list").text);
+	show_offer(r, refund, "customer");
+}
+
+static void on_quote(void *ctx, const struct http_result *result)
+{
+	json_t *quote = json_loadb(result->body, result->len, 0, NULL);
+	struct page_request *r = ctx;
+
+	if (result->status != 200) {
+		refuse(r, result, quote);
+	} else {
+		int32_t first;
+		bool has_begun = date_parse(provider_text(r->kept, "first_day"), &first) < 0 ||
+				 first <= time_zone_day(crm_wall_ms());
+
+		add_refund(r, quote, "amount");
+		if (has_begun)
+			html_row(r, tr(r, "将失去的等级", "Tier that you lose"),
+				 provider_text(r->kept, "tier_name"));
+		html_row(r, tr(r, "原有效期至", "Paid until"), provider_text(r->kept, "last_day"));
+		html_row(r, tr(r, "扣回的积分", "Points that you lose"),
+			 html_count(quote, "points_clawed_back").text);
+		html(r, "</dl><p><small>%s</small></p></section>",
+		     !has_begun ?
+			     tr(r, "这一期尚未开始，退款后不再生效。您现在的等级不受影响。",
+				"This period has not begun, and now never will. Your present tier stays as it is.") :
+			     tr(r, "按尚未开始的天数退款。这张付费会员卡的权益最迟在今天结束。",
+				"You get back the price of the days that have not begun. This membership ends "
+				"today at the latest."));
+		show_offer(r, quote, "amount");
+	}
+	json_decref(quote);
+}
+
+static json_t *find(const json_t *items, const char *id)
+{
+	for (size_t i = 0; id != NULL && i < json_array_size(items); i++) {
+		if (strcmp(id_of(json_array_get(items, i)), id) == 0)
+			return json_incref(json_array_get(items, i));
+	}
+	return NULL;
+}
+
+static void show_transferred(struct page_request *r)
+{
+	html(r, "<p class=note>%s</p>",
+	     tr(r,
+		"这张卡是转卡得来的，退款请联系客服，款项会退给您。"
+		"购买人用余额支付的部分先退为赠送金，以那笔充值的赠送金为限。",
+		"This was transferred to you. Write to our support, who refund it to you. What the "
+		"buyer's balance paid returns as bonus first, up to the bonus of its top-up."));
+	reply_with_links(r, provider_text(r->kept, "name"));
+}
+
+/* ONLINE's business day may differ from HQ's, so a membership's amount comes from ONLINE. */
+static void on_items(struct page_request *r, json_t *answer)
+{
+	const char *id = http_query(r->req, "id");
+
+	r->kept = find(json_object_get(answer, "packages"), id);
+	if (r->kept == NULL)
+		r->kept = find(json_object_get(answer, "memberships"), id);
+	if (r->kept == NULL)
+		page_refuse_unknown(r);
+	else if (is_package(r->kept))
+		show_package(r);
+	else if (json_is_true(json_object_get(r->kept, "transferred")))
+		show_transferred(r);
+	else if (!till_client_is_configured(r->d))
+		refuse(r, &(struct http_result){ .status = 409 }, NULL);
+	else
+		page_call_store(r, "/v1/refund-quotes", NULL,
+				json_pack("{s:{s:s}, s:s}", "of", "txn", id, "to", "stored_value"),
+				on_quote);
+}
+
+void page_show_cancellation(struct page_request *r)
+{
+	page_call_member(r, "GET", "/entitlements", NULL, on_items);
+}
+
+/* ---- the cancellation ---- */
+
+static void on_cancelled(void *ctx, const struct http_result *result)
+{
+	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
+	struct page_request *r = ctx;
+
+	if (result->status != 200 && result->status != 201) {
+		refuse(r, result, answer);
+	} else {
+		char text[128];
+
+		snprintf(text, sizeof(text),
+			 tr(r, "%s 已退入您的会员卡余额。", "%s has gone onto your card."),
+			 html_yuan(answer, "amount").text);
+		html_result(r, text);
+		page_reply(r, tr(r, "退款完成", "Cancelled"));
+	}
+	json_decref(answer);
+}
+
+/* HQ and ONLINE both answer a repeated call with the first result. */
+static void cancel(struct page_request *r, const char *id, json_int_t amount, const char *token)
+{
+	char path[128 + ID_BYTES], order_no[32];
+
+	snprintf(path, sizeof(path), "/v1/crm/members/%s/packages/%s/cancel", r->account, id);
+	snprintf(order_no, sizeof(order_no), "MC%.24s", token);
+	if (page_is_digits(id, 1, ID_BYTES))
+		hq_client_call(r->d, "POST", path,
+			       json_pack("{s:s, s:I, s:s}", "cause", "customer", "expected_amount",
+					 amount, "reason", REASON),
+			       on_cancelled, r);
+	else if (!till_client_is_configured(r->d))
+		refuse(r, &(struct http_result){ .status = 409 }, NULL);
+	else
+		page_call_store(r, "/v1/refunds", NULL,
+				json_pack("{s:s, s:{s:s}, s:I, s:s, s:s}", "order_no", order_no,
+					  "of", "txn", id, "amount", amount, "to", "stored_value",
+					  "reason", REASON),
+				on_cancelled);
+}
+
+void page_cancel(struct page_request *r)
+{
+	struct contact_hash given = { 0 }, token;
+	char id[ID_BYTES], amount[16];
+
+	(void)page_field(r, "id", id, sizeof(id)); /* no offer has an empty field */
+	(void)page_field(r, "amount", amount, sizeof(amount));
+	(void)page_field(r, "offer", given.hex, sizeof(given.hex));
+	token = offer_token(r, id, amount);
+	if (sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) != 0)
+		page_refuse_unknown(r);
+	else
+		cancel(r, id, strtoll(amount, NULL, 10), token.hex);
+}

@@ -1,0 +1,19 @@
+/* The stores on the member's page: their list, and the one that a new member chooses as the home (MC7). */
+#ifndef TRIB_CRM_PAGE_STORES_H
+#define TRIB_CRM_PAGE_STORES_H
+
+#include "crm/io/page/common/request.h"
+
+/* If the request is for a poster's address, keep its store in a cookie, which outlasts the sign-in. */
+void stores_remember_poster(struct page_request *r);
+
+/* A step that reads the stores for the registration form. Its rows are for the next two functions. */
+void stores_read_choices(struct page_request *r, page_rows_handler *next);
+
+/* False: the form, or else the poster, names a store that cannot be chosen, and the request has its error. */
+bool stores_check_choice(struct page_request *r, const PGresult *choices);
+
+/* Write the field `store`. */
+void stores_add_field(struct page_request *r, const PGresult *choices);
+
+#endif
