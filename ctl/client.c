@@ -20,7 +20,7 @@ struct answer {
 	char *text; /* owned */
 	size_t len, cap;
 	CURL *curl;
-	FILE *file; /* gets the body of a 200 in place of `text`; or NULL */
+	FILE *file; /* gets the body of a 200 that is no JSON, in place of `text`; or NULL */
 };
 
 static size_t on_data(char *data, size_t size, size_t n, void *user)
@@ -28,9 +28,11 @@ static size_t on_data(char *data, size_t size, size_t n, void *user)
 	struct answer *a = user;
 	size_t len = size * n;
 	long status = 0;
+	char *type = NULL;
 
 	curl_easy_getinfo(a->curl, CURLINFO_RESPONSE_CODE, &status);
-	if (a->file != NULL && status == 200)
+	curl_easy_getinfo(a->curl, CURLINFO_CONTENT_TYPE, &type);
+	if (a->file != NULL && status == 200 && (type == NULL || strstr(type, "/json") == NULL))
 		return fwrite(data, 1, len, a->file);
 	if (len > ANSWER_MAX_BYTES - a->len)
 		return 0;
@@ -166,7 +168,8 @@ static bool name_missing(const char *path, const json_t *body, const char *param
 		       to < what + sizeof(what) - 1) {
 			unsigned int c = (unsigned char)*from++;
 
-			if (c == '%' && sscanf(from, "%2x", &c) == 1)
+			if (c == '%' && strspn(from, "0123456789ABCDEFabcdef") >= 2 &&
+			    sscanf(from, "%2x", &c) == 1)
 				from += 2;
 			*to++ = (char)c;
 		}
@@ -234,10 +237,10 @@ static void report_error(const struct service *s, const char *path, const json_t
 		return;
 	}
 	if (is_call_unknown(path, error)) {
-		say(T("%s does not support this request: it is probably not the kind of service "
-		      "that --%s names [%s]",
-		      "%s 不支持此请求：它很可能不是 --%s 对应的服务 [%s]"),
-		    s->url, target_name(s->target), code);
+		say(T("%s does not support %.*s: that path is wrong, or it is not the kind of "
+		      "service that --%s names [%s]",
+		      "%s 不支持 %.*s：路径有误，或它不是 --%s 对应的服务 [%s]"),
+		    s->url, (int)strcspn(path, "?"), path, target_name(s->target), code);
 		return;
 	}
 	if (param != NULL && strcmp(param, "card_last4") == 0)
@@ -430,7 +433,8 @@ static int call_with(const struct service *s, const char *method, const char *pa
 	if (file != NULL && (fflush(file) != 0 || ferror(file)))
 		return say_failed(T("cannot write the result: %s", "无法输出结果：%s"),
 				  strerror(errno));
-	if (r == EXIT_OK && (is_error(&reply, code) || (file != NULL && reply.status == 200))) {
+	if (r == EXIT_OK && (is_error(&reply, code) ||
+			     (file != NULL && reply.status == 200 && reply.body == NULL))) {
 		json_decref(reply.body);
 		*ret = NULL;
 		return EXIT_OK;
@@ -449,7 +453,7 @@ static int call_with(const struct service *s, const char *method, const char *pa
 	return r;
 }
 
-/* As client_call_expecting(). With a file, which is as in struct answer, *ret is NULL. */
+/* As client_call_expecting(). `file` is as in struct answer; if it gets the body, *ret is NULL. */
 static int call(const struct service *s, const char *method, const char *path, json_t *body,
 		const char *code, FILE *file, json_t **ret)
 {
@@ -488,15 +492,14 @@ int client_download(const struct ctl *ctl, enum target t, const char *path)
 	return r;
 }
 
-int client_post_for_file(const struct ctl *ctl, const char *path, json_t *body, json_t **ret)
+int client_ask_or_download(const struct ctl *ctl, const char *method, const char *path,
+			   json_t *body, json_t **ret)
 {
-	char whole[PATH_BYTES];
 	struct service s;
 	int r = service_find(ctl, TARGET_HQ, &s);
 
-	snprintf(whole, sizeof(whole), "%s?lang=%s", path, T("en", "zh"));
 	if (r == EXIT_OK)
-		r = call_with(&s, "POST", whole, body, NULL, stdout, ret);
+		r = call_with(&s, method, path, body, NULL, stdout, ret);
 	json_decref(body);
 	return r;
 }

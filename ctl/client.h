@@ -46,9 +46,9 @@ int MUST_CHECK client_ask(const struct ctl *ctl, enum target t, const char *meth
  * Results as of client_ask(). */
 int MUST_CHECK client_download(const struct ctl *ctl, enum target t, const char *path);
 
-/* The same for a POST, whose body is taken. If HQ answers with a proposal, that is *ret; otherwise *ret is NULL. */
-int MUST_CHECK client_post_for_file(const struct ctl *ctl, const char *path, json_t *body,
-				    json_t **ret);
+/* Call HQ as client_ask() does. If it answers with a file, copy that to stdout, and set *ret to NULL. */
+int MUST_CHECK client_ask_or_download(const struct ctl *ctl, const char *method, const char *path,
+				      json_t *body, json_t **ret);
 
 /* Today in the chain's time zone, in days since 1970. Asks the target, unless an answer has named
  * the zone already; results as of client_ask(). */

@@ -23,8 +23,8 @@ static const struct line global_options[] = {
 	  "访问对象：网址或配置档名称" },
 	{ "-o, --output FORMAT", "table, json, csv or xlsx", "输出格式：table、json、csv 或 xlsx" },
 	{ "--lang LANG", "zh or en", "语言：zh 或 en" },
-	{ "-h, --help", "this help, at each level", "显示各级帮助" },
-	{ "--version", "tribctl's version", "显示 tribctl 的版本" },
+	{ "-h, --help, --version", "this help, at each level; tribctl's version",
+	  "显示各级帮助；显示 tribctl 的版本" },
 };
 
 /* What the help of a command says about the kinds of values that it takes. */

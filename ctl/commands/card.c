@@ -185,9 +185,10 @@ static int card_export(struct ctl *ctl, const struct args *args)
 	if (ctl->format != FORMAT_XLSX)
 		return say_usage(args->name,
 				 T("add  -o xlsx > FILE.xlsx", "请加上 -o xlsx > 文件名.xlsx"));
-	r = client_post_for_file(ctl, "/v1/card-numbers/export",
-				 json_pack("{s:s}", "reason", args_value(args, "reason")),
-				 &proposal);
+	r = client_ask_or_download(
+		ctl, "POST",
+		T("/v1/card-numbers/export?lang=en", "/v1/card-numbers/export?lang=zh"),
+		json_pack("{s:s}", "reason", args_value(args, "reason")), &proposal);
 	return proposal != NULL ? answer_finish_change(ctl, r, proposal) : r;
 }
 

@@ -11,18 +11,19 @@
 #include "ctl/text.h"
 
 /* NOUN.c defines the table NOUN_commands. */
-extern const struct command account_commands[], alert_commands[], appointment_commands[],
-	archive_commands[], books_commands[], brand_commands[], card_commands[], channel_commands[],
-	coupon_commands[], crm_commands[], custody_commands[], day_commands[], db_commands[],
-	doctor_commands[], exception_commands[], expense_commands[], fleet_commands[],
-	import_commands[], journal_commands[], lane_commands[], liability_commands[],
-	log_commands[], member_commands[], package_commands[], period_commands[],
-	proposal_commands[], provider_commands[], quota_commands[], reader_commands[],
-	reception_commands[], refund_commands[], region_commands[], renewal_commands[],
-	report_commands[], rules_commands[], segment_commands[], settlement_commands[],
-	shift_commands[], staff_commands[], stock_commands[], store_commands[],
-	support_bundle_commands[], ticket_commands[], tier_commands[], transaction_commands[],
-	user_commands[], vat_commands[], version_commands[], voucher_commands[], webhook_commands[];
+extern const struct command account_commands[], alert_commands[], api_commands[],
+	appointment_commands[], archive_commands[], books_commands[], brand_commands[],
+	card_commands[], channel_commands[], coupon_commands[], crm_commands[], custody_commands[],
+	day_commands[], db_commands[], doctor_commands[], exception_commands[], expense_commands[],
+	fleet_commands[], import_commands[], journal_commands[], lane_commands[],
+	liability_commands[], log_commands[], member_commands[], package_commands[],
+	period_commands[], proposal_commands[], provider_commands[], quota_commands[],
+	reader_commands[], reception_commands[], refund_commands[], region_commands[],
+	renewal_commands[], report_commands[], rules_commands[], segment_commands[],
+	settlement_commands[], shift_commands[], staff_commands[], stock_commands[],
+	store_commands[], support_bundle_commands[], ticket_commands[], tier_commands[],
+	transaction_commands[], user_commands[], vat_commands[], version_commands[],
+	voucher_commands[], webhook_commands[];
 
 /* In the order of the help. */
 static const struct noun nouns[] = {
@@ -111,6 +112,7 @@ static const struct noun nouns[] = {
 	  "Find out what is wrong with a store, a relay or HQ", "诊断门店、中继或总部的问题" },
 	{ "support-bundle", support_bundle_commands, GROUP_OPERATION,
 	  "Collect versions, findings and logs in one file", "生成诊断包" },
+	{ "api", api_commands, GROUP_OPERATION, "Make any call of HQ's API", "调用总部的任意接口" },
 	{ "version", version_commands, GROUP_OPERATION, "The versions of tribctl and the services",
 	  "tribctl 和各服务的版本" },
 };

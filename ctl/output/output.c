@@ -129,6 +129,11 @@ static int print_json(const json_t *data)
 	return putchar('\n') == EOF ? ERR_IO : 0;
 }
 
+int output_json(const json_t *data)
+{
+	return output_end(print_json(data));
+}
+
 int output_print(const struct ctl *ctl, const json_t *data)
 {
 	json_t *items = output_items(data);

@@ -11,6 +11,9 @@
  * EXIT_FAILED where stdout cannot be written. Borrows data. */
 int MUST_CHECK output_print(const struct ctl *ctl, const json_t *data);
 
+/* Print all of a value as JSON, whatever the format. Results as of output_print(). */
+int MUST_CHECK output_json(const json_t *data);
+
 /* Flush stdout after writing that ended with r, and return the same as output_print(). */
 int MUST_CHECK output_end(int r);
 

@@ -164,7 +164,7 @@ class ContractAnswers:
 def command_lines(hq):
     """Each command that prints HQ's answer as a table, with its required arguments, and again with all positions."""
     values = {"ACCOUNT": ACCOUNT, "AMOUNT": "1.00", "DAY": "2026-03-02", "MONTH": "2026-03", "QUARTER": "2026-Q1"}
-    others = "db |archive |doctor |support-bundle |member export "
+    others = "api |db |archive |doctor |support-bundle |member export "
     for command in (c for c in all_commands() if not re.match(others, f"{c} ")):
         synopsis = run(hq, *command.split(), "--help").stdout.decode().split("\n\n")[1]
         synopsis = re.sub(r"\[--.*?\]", "", synopsis)

@@ -509,10 +509,10 @@ class Output(Tribctl):
         self.assertEqual(err, "tribctl: There is no store 9. [not_found, abc]\n")
 
     def test_another_kind_of_service_is_said_to_be_one(self):
-        for words in ["region", "list"], ["store", "show", "0101"]:
+        for words, path in (["region", "list"], "/v1/regions"), (["store", "show", "0101"], "/v1/stores/0101"):
             _, err = self.ask(*words, status=FAILED)
-            self.assertEqual(err, f"tribctl: {self.hq.url} does not support this request: it is "
-                             "probably not the kind of service that --hq names [not_found]\n")
+            self.assertEqual(err, f"tribctl: {self.hq.url} does not support {path}: that path is wrong, or it is "
+                             "not the kind of service that --hq names [not_found]\n")
 
     def test_denial_is_4_and_strange_answers_are_1(self):
         self.answers["GET", "/v1/stores/1"] = error(401, "unauthorized")

@@ -284,3 +284,55 @@ class HqAlone(HqCase):
         for login, sql in (("report", role), ("hq_users", "DELETE FROM trib.holding"),
                            ("hq_users", "TABLE trib.hq_user")):
             self.assertIn("permission denied", self.psql(login, sql))
+
+
+@pytest.mark.slow
+class AnyCall(HqCase):
+    """`tribctl api`."""
+
+    staff = {"lin": "finance", "zhao": "operations", "wu": "auditor"}
+
+    def test_a_page_keeps_its_cursor_and_all_reads_the_other_pages(self):
+        page = self.tribctl("zhao", "api", "/v1/stores?limit=1")
+        pages = self.tribctl("zhao", "api", "/v1/stores?limit=1", "--all")
+
+        self.assertEqual(([store["store"] for store in page["items"]], bool(page["next"])), (["0101"], True))
+        self.assertEqual(([store["store"] for store in pages["items"]], pages.get("next")), (["0101", "0201"], None))
+        self.assertEqual(len(self.tribctl("zhao", "api", "/v1/today?limit=1", "--all")["stores"]), 2)
+
+    def test_an_export_goes_to_a_file_and_not_to_a_terminal(self):
+        def export(stdout):
+            return subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "api",
+                                   "/v1/stock/export"], stdout=stdout, stderr=subprocess.PIPE, check=False,
+                                  env={"TRIB_TOKEN": self.tokens["zhao"]})
+        terminal = os.openpty()
+        for end in terminal:
+            self.addCleanup(os.close, end)
+
+        to_file, to_terminal = export(subprocess.PIPE), export(terminal[1])
+
+        self.assertEqual((to_file.returncode, to_file.stdout[:2]), (0, b"PK"))
+        self.assertEqual((to_terminal.returncode, b"add > FILE" in to_terminal.stderr), (2, True))
+
+    def test_a_change_has_the_user_s_rights_and_needs_its_approval(self):
+        call, body = ("api", "/v1/limits", "--body", "-"), json.dumps({"away_limit": 5, **WHY})
+
+        self.assertIn("role does not allow", self.tribctl("wu", *call, stdin=body, status=4))
+        proposal = self.tribctl("lin", *call, stdin=body)
+        approved = self.tribctl("zhao", "api", f"/v1/proposals/{proposal['id']}/approve", "--method", "POST")
+
+        self.assertEqual((proposal["state"], approved["state"]), ("waiting", "approved"))
+
+    def test_a_query_may_have_spaces_and_chinese(self):
+        self.assertEqual(self.tribctl("zhao", "api", "/v1/stock?search=拿铁 #2&show=low")["items"], [])
+        self.assertIn("show", self.tribctl("zhao", "api", "/v1/stock?search=拿铁 #2&show=few", status=1))
+
+    def test_a_mistake_is_named(self):
+        for words, status, text in ((["stores"], 2, "must begin with /v1/"),
+                                    (["/v1/" + "x" * 2000], 2, "fit in 1,000 bytes"),
+                                    (["/v1/stores", "--method", "PUT"], 2, "GET, POST or DELETE"),
+                                    (["/v1/stores", "--method", "GET", "--body", "-"], 2, "only POST has a body"),
+                                    (["/v1/limits", "--all", "--body", "-"], 2, "only with GET"),
+                                    (["/v1/limits", "--body", "-"], 1, "not valid JSON, or has a key twice: line 2"),
+                                    (["/v1/stors?limit=1"], 1, "/v1/stors: that path is wrong")):
+            self.assertIn(text, self.tribctl("lin", "api", *words, stdin='{"a": 1,\n"a": 2}', status=status))
