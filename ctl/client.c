@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "common/io/time_zone.h"
 #include "ctl/text.h"
 
@@ -100,11 +101,6 @@ static bool is_loopback(const char *url)
 	return false;
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
-
 static const struct {
 	const char *segment, *en, *zh, *en_end, *zh_end;
 } nouns[] = {
@@ -132,7 +128,7 @@ static bool path_of_subject(const char *path, const json_t *body, const char *pa
 	bool is_vague = param != NULL && strcmp(param, "id") == 0;
 
 	for (size_t i = 0; param != NULL && i < sizeof(names) / sizeof(names[0]); i++) {
-		const char *name = text_of(body, names[i]), *filter;
+		const char *name = json_text_or_null(body, names[i]), *filter;
 		char key[8];
 
 		snprintf(key, sizeof(key), "%s=", names[i]);
@@ -199,8 +195,8 @@ static void copy_sentence(const char *sentence, char *ret, size_t cap)
  * path is missing, the service names a parameter; for a missing lane it does not. */
 static bool is_call_unknown(const char *path, const json_t *error)
 {
-	return strcmp(text_of(error, "code"), "not_found") == 0 &&
-	       text_of(error, "param") == NULL && strncmp(path, "/v1/lanes/", 10) != 0;
+	return strcmp(json_text_or_null(error, "code"), "not_found") == 0 &&
+	       json_text_or_null(error, "param") == NULL && strncmp(path, "/v1/lanes/", 10) != 0;
 }
 
 /* Add the store's code to a parameter such as `stores[3].phone`, because users find a code faster than
@@ -211,7 +207,8 @@ static const char *with_listed_store(const char *param, const json_t *body, char
 	size_t i;
 
 	if (param != NULL && sscanf(param, "stores[%9zu]", &i) == 1)
-		code = text_of(json_array_get(json_object_get(body, "stores"), i), "store");
+		code = json_text_or_null(json_array_get(json_object_get(body, "stores"), i),
+					 "store");
 	if (code == NULL)
 		return param;
 	snprintf(ret, PATH_BYTES, "%s%s%s", param, T(": store ", "：门店 "), code);
@@ -223,12 +220,13 @@ static void report_error(const struct service *s, const char *path, const json_t
 			 const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
-	const char *sentence = text_of(json_object_get(error, "message"), T("en", "zh"));
+	const char *sentence = json_text_or_null(json_object_get(error, "message"), T("en", "zh"));
 	char place[PATH_BYTES];
-	const char *code = text_of(error, "code");
-	const char *param = with_listed_store(text_of(error, "param"), body, place);
-	const char *detail = text_of(error, "detail"), *trace = text_of(error, "trace_id");
-	const char *english = text_of(json_object_get(error, "message"), "en");
+	const char *code = json_text_or_null(error, "code");
+	const char *param = with_listed_store(json_text_or_null(error, "param"), body, place);
+	const char *detail = json_text_or_null(error, "detail"),
+		   *trace = json_text_or_null(error, "trace_id");
+	const char *english = json_text_or_null(json_object_get(error, "message"), "en");
 	const char *colon = T(": ", "：");
 	char text[512];
 
@@ -247,8 +245,8 @@ static void report_error(const struct service *s, const char *path, const json_t
 		param = "--last4";
 	if (detail != NULL && english != NULL && strcmp(detail, english) == 0)
 		sentence = T("The rules have a mistake", "规则有误"); /* the detail follows */
-	if (text_lang() == LANG_ZH && text_of(error, "detail_zh") != NULL)
-		detail = text_of(error, "detail_zh");
+	if (text_lang() == LANG_ZH && json_text_or_null(error, "detail_zh") != NULL)
+		detail = json_text_or_null(error, "detail_zh");
 	if ((strcmp(code, "not_found") == 0 || strcmp(code, "unknown_account") == 0) &&
 	    name_missing(path, body, param, text, sizeof(text)))
 		param = NULL;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/core/ids.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -86,7 +87,7 @@ int find_account(const struct ctl *ctl, const struct args *args, char ret[ACCOUN
 
 	if (r == EXIT_OK && id == NULL) {
 		r = ask_card(ctl, TARGET_HQ, args_value(args, "card-file"), &found);
-		id = answer_text(json_array_get(output_items(found), 0), "account");
+		id = json_text(json_array_get(output_items(found), 0), "account");
 	}
 	if (r == EXIT_OK)
 		snprintf(ret, ACCOUNT_TEXT_BYTES, "%s", id);
@@ -100,9 +101,9 @@ int ask_remaining(const struct ctl *ctl, const char *id, json_t **ret)
 	int r = client_ask(ctl, TARGET_HQ, "GET", client_path("/v1/accounts", id, "", path), NULL,
 			   ret);
 
-	if (r != EXIT_OK || answer_text(*ret, "merged_into")[0] == '\0')
+	if (r != EXIT_OK || json_text(*ret, "merged_into")[0] == '\0')
 		return r;
-	client_path("/v1/accounts", answer_text(*ret, "merged_into"), "", path);
+	client_path("/v1/accounts", json_text(*ret, "merged_into"), "", path);
 	json_decref(*ret);
 	*ret = NULL;
 	return client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);

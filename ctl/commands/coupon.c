@@ -2,6 +2,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -72,8 +73,8 @@ static int coupon_give(struct ctl *ctl, const struct args *args)
 		return answer_finish_change(ctl, r, answer);
 	json_decref(answer);
 	if (json_object_get(item, "why") != NULL) {
-		r = say_failed("%s (%s)", refusal_text(answer_text(item, "why")),
-			       answer_text(item, "why"));
+		r = say_failed("%s (%s)", refusal_text(json_text(item, "why")),
+			       json_text(item, "why"));
 		json_decref(item);
 		return r;
 	}

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "common/core/ledger/account.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -20,7 +21,7 @@ static const char *custody_path(const struct args *args, const char *more, char 
 /* Say what an entity must do. True if it breaks a rule. */
 static bool judge(const json_t *row)
 {
-	const char *entity = answer_text(row, "entity");
+	const char *entity = json_text(row, "entity");
 	char yuan[TEXT_YUAN_BYTES];
 
 	if (json_is_null(json_object_get(row, "percent")) && answer_number(row, "basis") > 0)
@@ -66,7 +67,7 @@ static long long sum_of(const json_t *accounts, const char *entity)
 	size_t i;
 
 	json_array_foreach(accounts, i, row) sum +=
-		strcmp(answer_text(row, "entity"), entity) == 0 ? answer_number(row, "basis") : 0;
+		strcmp(json_text(row, "entity"), entity) == 0 ? answer_number(row, "basis") : 0;
 	return sum;
 }
 
@@ -79,17 +80,17 @@ static int compare(const json_t *report, const json_t *accounts, const char *ent
 
 	json_array_foreach(output_items(report), i, row)
 	{
-		long long traced = sum_of(accounts, answer_text(row, "entity"));
+		long long traced = sum_of(accounts, json_text(row, "entity"));
 		char sum[TEXT_YUAN_BYTES], basis[TEXT_YUAN_BYTES];
 
-		if ((entity != NULL && strcmp(entity, answer_text(row, "entity")) != 0) ||
+		if ((entity != NULL && strcmp(entity, json_text(row, "entity")) != 0) ||
 		    answer_number(row, "basis") == traced)
 			continue;
 		say(T("the accounts of %s sum to %s yuan, but its basis is %s. If the quarter's last "
 		      "month is open, an entry may just have come; else run tribctl books check --full",
 		      "%s 的账户合计为 %s 元，存管基数却是 %s 元。若季末月份尚未月结，可能是刚有流水入账；"
 		      "否则请运行 tribctl books check --full"),
-		    answer_text(row, "entity"), text_yuan(traced, sum),
+		    json_text(row, "entity"), text_yuan(traced, sum),
 		    text_yuan(answer_number(row, "basis"), basis));
 		r = EXIT_DIFFERENCE;
 	}

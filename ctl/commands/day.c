@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "common/io/formats/till_list.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -11,8 +12,8 @@
 /* HQ calls a closed day without a difference `matched`, also if the tills gave no figures. */
 static bool is_not_compared(const json_t *day)
 {
-	return strcmp(answer_text(day, "state"), "matched") == 0 &&
-	       strcmp(answer_text(day, "till"), "nothing") == 0;
+	return strcmp(json_text(day, "state"), "matched") == 0 &&
+	       strcmp(json_text(day, "till"), "nothing") == 0;
 }
 
 /* Other commands use these field names with other meanings, so tables need different headings. */
@@ -68,17 +69,17 @@ static int list_at_relay(struct ctl *ctl, const struct args *args, const char *p
 	{
 		json_t *days = json_object_get(store, "days");
 
-		if (only_store != NULL && strcmp(only_store, answer_text(store, "store")) != 0)
+		if (only_store != NULL && strcmp(only_store, json_text(store, "store")) != 0)
 			continue;
 		for (size_t k = json_array_size(days); k-- > 0;) {
 			if (args_has(args, "open") &&
-			    strcmp(answer_text(json_array_get(days, k), "state"), "closed") == 0)
+			    strcmp(json_text(json_array_get(days, k), "state"), "closed") == 0)
 				(void)json_array_remove(days, k);
 		}
 		if (json_is_string(json_object_get(store, "offline_since")))
 			say(T("%s is offline: it may have sold more, and closed more days",
 			      "%s 已离线，可能还有未上传的业务和日结"),
-			    answer_text(store, "store"));
+			    json_text(store, "store"));
 		(void)json_array_append(stores, store);
 	}
 	json_decref(answer);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -35,7 +36,7 @@ static bool warn_of_relay(const json_t *answer)
 
 void enrollment_tidy(const struct ctl *ctl, json_t *answer)
 {
-	const char *token = answer_text(answer, "token");
+	const char *token = json_text(answer, "token");
 	const char *program = json_object_get(answer, "store") != NULL ? "trib-store" :
 									 "trib-relay";
 
@@ -70,7 +71,7 @@ static int print_tokens(const struct ctl *ctl, const json_t *items)
 
 	for (size_t i = 0; r == EXIT_OK && i < json_array_size(items); i++) {
 		const json_t *item = json_array_get(items, i);
-		const char *token = answer_text(item, "token");
+		const char *token = json_text(item, "token");
 		json_t *facts;
 
 		if (token[0] == '\0')
@@ -112,7 +113,7 @@ int enrollment_request_list(const struct ctl *ctl, json_t *body)
 	if (n_issued > 0 && json_object_get(answer, "install_command") != NULL)
 		say(T("to install a new host, run as root: %s",
 		      "在新主机上以 root 身份执行以下命令安装：%s"),
-		    answer_text(answer, "install_command"));
+		    json_text(answer, "install_command"));
 	say(T("new tokens: %zu. Stores that have enrolled already, and stay as they are: %zu",
 	      "已生成 %zu 个入网令牌；%zu 家门店此前已入网，未作改动"),
 	    n_issued, i - n_issued);

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/words.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
@@ -33,7 +34,7 @@ static json_t *issuers_in_yuan(const char *text)
 		size_t len = strlen(list);
 
 		snprintf(list + len, sizeof(list) - len, "%s%s: %s", i > 0 ? "; " : "",
-			 answer_text(issuer, "store"),
+			 json_text(issuer, "store"),
 			 text_yuan(answer_number(issuer, "granted"), yuan));
 	}
 	json_decref(issuers);
@@ -49,15 +50,15 @@ static void tidy_evidence(json_t *evidence)
 
 	json_array_foreach(evidence, i, fact)
 	{
-		if (strcmp(answer_text(fact, "name"), "unit") != 0 ||
-		    strcmp(answer_text(fact, "value"), "fen") != 0)
+		if (strcmp(json_text(fact, "name"), "unit") != 0 ||
+		    strcmp(json_text(fact, "value"), "fen") != 0)
 			continue;
 		is_quota_money = true;
 		(void)json_object_set_new(fact, "value", json_string(T("yuan", "元")));
 	}
 	json_array_foreach(evidence, i, fact)
 	{
-		const char *name = answer_text(fact, "name"), *text = answer_text(fact, "value");
+		const char *name = json_text(fact, "name"), *text = json_text(fact, "value");
 		char yuan[TEXT_YUAN_BYTES], *end;
 		long long fen = strtoll(text, &end, 10);
 
@@ -168,7 +169,7 @@ static int decide(const struct ctl *ctl, const struct args *args, int64_t only, 
 	for (size_t i = 0; i < json_array_size(proposals); i++) {
 		const json_t *p = json_array_get(proposals, i);
 
-		if (strcmp(answer_text(p, "state"), "waiting") == 0 &&
+		if (strcmp(json_text(p, "state"), "waiting") == 0 &&
 		    (only == 0 || only == answer_number(p, "id")))
 			snprintf(path, sizeof(path), "/v1/proposals/%lld/%s",
 				 answer_number(p, "id"), verb);

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -13,16 +14,16 @@
 
 static void explain_stop(const json_t *stop)
 {
-	const char *cause = answer_text(stop, "cause");
+	const char *cause = json_text(stop, "cause");
 
 	if (strcmp(cause, "failure") == 0)
 		say(T("the upgrade is stopped in all rings, because version %s failed on %s: %s",
 		      "所有批次的升级已停止，因为版本 %s 在 %s 上失败：%s"),
-		    answer_text(stop, "version"), answer_text(stop, "host"),
-		    answer_text(stop, "failure"));
+		    json_text(stop, "version"), json_text(stop, "host"),
+		    json_text(stop, "failure"));
 	else if (strcmp(cause, "user") == 0)
 		say(T("%s has stopped the upgrade in all rings", "%s 已停止所有批次的升级"),
-		    answer_text(stop, "user"));
+		    json_text(stop, "user"));
 	else if (strcmp(cause, "restore") == 0)
 		say(T("the upgrade is stopped in all rings, because HQ's database was restored",
 		      "所有批次的升级已停止，因为总部的数据库已从备份恢复"));
@@ -33,12 +34,12 @@ static void explain_missing_version(const json_t *hosts)
 	for (size_t i = 0; i < json_array_size(hosts); i++) {
 		const json_t *host = json_array_get(hosts, i);
 
-		if (strcmp(answer_text(host, "failure"), "not_in_repository") != 0)
+		if (strcmp(json_text(host, "failure"), "not_in_repository") != 0)
 			continue;
 		say(T("the package repository lacks version %s, or the installed %s, which a rollback needs; "
 		      "publish both, or name another version",
 		      "软件源中缺少版本 %s，或缺少回滚所需的现装版本 %s；请发布这两个版本，或改用其他版本"),
-		    answer_text(host, "failed_version"), answer_text(host, "fleet.version"));
+		    json_text(host, "failed_version"), json_text(host, "fleet.version"));
 		return;
 	}
 }

@@ -1,6 +1,7 @@
 /* `tribctl lane`: lists, pairs and revokes a store's lanes. It calls the store, not HQ. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -20,7 +21,7 @@ static void add_commands(json_t *answer, const struct service *s)
 	const char *pin = json_string_value(json_object_get(answer, "tls_pin"));
 
 	if (code == NULL ||
-	    strcmp(answer_text(answer, "for"), "counter") == 0) /* typed into its page */
+	    strcmp(json_text(answer, "for"), "counter") == 0) /* typed into its page */
 		return;
 	(void)json_object_set_new(answer, "command",
 				  json_sprintf(CURL_JSON "%s/v1/pair", code, s->url));

@@ -5,6 +5,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/money.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
@@ -124,10 +125,10 @@ static int print_member_page(const struct ctl *ctl, const struct args *args, cha
 		r = output_print(ctl, answer);
 	if (r == EXIT_OK && needs_sums(path))
 		answer_warn_of_gaps(answer);
-	if (r == EXIT_OK && answer_text(answer, "next")[0] != '\0')
+	if (r == EXIT_OK && json_text(answer, "next")[0] != '\0')
 		say(T("there are more; go on with --after %s, or export all with -o xlsx",
 		      "还有更多，请用 --after %s 继续，或用 -o xlsx 全部导出"),
-		    answer_text(answer, "next"));
+		    json_text(answer, "next"));
 	json_decref(answer);
 	return r;
 }
@@ -282,7 +283,7 @@ static int member_notice(struct ctl *ctl, const struct args *args)
 		return answer_finish(ctl, r, answer);
 	say(T("version %d", "第 %d 版"),
 	    (int)json_integer_value(json_object_get(answer, "version")));
-	for (const char *c = answer_text(answer, T("en", "zh")); *c != '\0'; c++) {
+	for (const char *c = json_text(answer, T("en", "zh")); *c != '\0'; c++) {
 		if ((unsigned char)*c >= ' ' || *c == '\n') /* others could control the terminal */
 			putchar(*c);
 	}

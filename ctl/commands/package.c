@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "common/core/money.h"
+#include "common/io/json_text.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -32,8 +33,8 @@ static void say_destination(const struct args *args, const char *store)
 
 static json_t *preview_of(const json_t *p)
 {
-	return json_pack("{s:s, s:s, s:I, s:I, s:O}", "package", answer_text(p, "name"), "lot",
-			 answer_text(p, "lot"), "uses_taken",
+	return json_pack("{s:s, s:s, s:I, s:I, s:O}", "package", json_text(p, "name"), "lot",
+			 json_text(p, "lot"), "uses_taken",
 			 (json_int_t)(answer_number(p, "uses") - answer_number(p, "uses_left")),
 			 "uses_left", (json_int_t)answer_number(p, "uses_left"), "refund",
 			 json_object_get(p, "refund"));
@@ -50,7 +51,7 @@ static int preview(const struct ctl *ctl, const struct args *args, const char *i
 
 	json_array_foreach(json_object_get(account, "packages"), i, p)
 	{
-		if (lot != NULL && strcmp(lot, answer_text(p, "lot")) != 0)
+		if (lot != NULL && strcmp(lot, json_text(p, "lot")) != 0)
 			continue;
 		(void)json_array_append_new(rows, preview_of(p));
 		shown = p;
@@ -65,13 +66,13 @@ static int preview(const struct ctl *ctl, const struct args *args, const char *i
 		r = say_failed(T("nothing was changed: choose a package with --lot",
 				 "未做更改：请用 --lot 选择一张次卡"));
 	} else if (r == EXIT_OK) {
-		say_destination(args, answer_text(shown, "payout_store"));
+		say_destination(args, json_text(shown, "payout_store"));
 		r = say_failed(
 			T("nothing was changed: to cancel it, give --lot %s, --cause, its refund as "
 			  "--expected-amount, and --reason",
 			  "未做更改：确认退卡，请给出 --lot %s、--cause、--reason，"
 			  "并用 --expected-amount 给出相应的可退金额"),
-			answer_text(shown, "lot"));
+			json_text(shown, "lot"));
 	}
 	json_decref(rows);
 	json_decref(account);

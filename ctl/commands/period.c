@@ -1,6 +1,7 @@
 /* `tribctl period`: shows months, their open items and their balances, and proposes to close a month. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -36,8 +37,8 @@ static void add_lacks(const json_t *period, json_t *rows)
 	size_t i;
 
 	json_array_foreach(json_object_get(period, "blockers"), i, x)(void) json_array_append_new(
-		rows, row_of(x, answer_text(x, "kind"),
-			     answer_text(json_object_get(x, "text"), T("en", "zh")), NULL));
+		rows, row_of(x, json_text(x, "kind"),
+			     json_text(json_object_get(x, "text"), T("en", "zh")), NULL));
 }
 
 static void add_carried(const json_t *period, json_t *rows)
@@ -108,7 +109,7 @@ static int period_balances(struct ctl *ctl, const struct args *args)
 		r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	if (r == EXIT_OK)
 		r = answer_print_entities(ctl, answer);
-	if (r == EXIT_OK && strcmp(answer_text(answer, "state"), "open") == 0)
+	if (r == EXIT_OK && strcmp(json_text(answer, "state"), "open") == 0)
 		answer_warn_of_gaps(answer);
 	json_decref(answer);
 	return r;

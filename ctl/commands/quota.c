@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/account.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -41,8 +42,8 @@ static int ask_if_money(const struct ctl *ctl, const char *quota, bool *ret)
 	options_add_filter(path, "quota", quota);
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	if (r == EXIT_OK)
-		*ret = strcmp(answer_text(json_array_get(output_items(answer), 0), "unit"),
-			      "fen") == 0;
+		*ret = strcmp(json_text(json_array_get(output_items(answer), 0), "unit"), "fen") ==
+		       0;
 	json_decref(answer);
 	return r;
 }

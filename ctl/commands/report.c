@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -113,8 +114,8 @@ static json_t *summary_of(const struct ctl *ctl, const struct report *r, const j
 
 		(void)json_object_update_new(group,
 					     json_pack("{s:s, s:s, s:s}", "range", ranges[i][0],
-						       "from", answer_text(answer, ranges[i][2]),
-						       "to", answer_text(answer, ranges[i][3])));
+						       "from", json_text(answer, ranges[i][2]),
+						       "to", json_text(answer, ranges[i][3])));
 		add_rows(ctl, r, group, rows);
 		json_decref(group);
 	}

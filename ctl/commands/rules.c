@@ -5,6 +5,7 @@
 
 #include "common/core/till/catalog.h"
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/rules/rule_findings.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
@@ -184,7 +185,7 @@ static json_t *names_of(const json_t *list)
 		const json_t *rule = json_array_get(list, i);
 
 		fprintf(f, "%s%s", i > 0 ? T(", ", "、") : "",
-			answer_text(rule, json_object_get(rule, "id") != NULL ? "id" : "name"));
+			json_text(rule, json_object_get(rule, "id") != NULL ? "id" : "name"));
 	}
 	names = fclose(f) == 0 ? json_string(text) : NULL;
 	free(text);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/finance/statement_page.h"
@@ -28,7 +29,7 @@ static int ask_debts(const struct ctl *ctl, const char *month, bool by_store, bo
 
 static bool is_closed(const json_t *debts)
 {
-	return strcmp(answer_text(debts, "state"), "closed") == 0;
+	return strcmp(json_text(debts, "state"), "closed") == 0;
 }
 
 static void say_if_open(const struct ctl *ctl, const json_t *debts)
@@ -90,7 +91,7 @@ static json_t *sort_lines(const json_t *lines)
 		json_t *line = json_array_get(lines, i);
 
 		all[i] = (struct sorted){ line, json_is_true(json_object_get(line, "carried")),
-					  answer_text(line, "business_day"), i };
+					  json_text(line, "business_day"), i };
 	}
 	qsort(all, n, sizeof(*all), by_day);
 	ret = json_array();
@@ -110,7 +111,7 @@ static bool adds_up(const struct statement *s, const json_t *pool)
 	json_array_foreach(s->lines, i, x) difference += answer_number(x, "amount");
 	json_array_foreach(output_items(pool), i, x)
 	{
-		if (strcmp(answer_text(x, "party"), s->party) == 0)
+		if (strcmp(json_text(x, "party"), s->party) == 0)
 			difference -= answer_number(x, "amount");
 	}
 	return difference == 0;

@@ -3,6 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/account.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/enrollment.h"
 #include "ctl/commands/options.h"
@@ -70,7 +71,7 @@ static void tidy_listed(const struct ctl *ctl, json_t *store)
 
 	for (size_t i = 0; i < sizeof(details) / sizeof(details[0]); i++)
 		answer_retitle(ctl, store, details[i], NULL);
-	if (answer_text(store, "trouble")[0] == '\0')
+	if (json_text(store, "trouble")[0] == '\0')
 		answer_retitle(ctl, store, "trouble", NULL);
 	if (answer_number(store, "queued_amount") == 0)
 		answer_retitle(ctl, store, "queued_amount", NULL);
@@ -130,7 +131,7 @@ static int refuse_typo(const struct ctl *ctl, const json_t *added)
 									  first;
 
 	for (size_t i = 0; r == EXIT_OK && i < json_array_size(added); i++) {
-		const char *code = answer_text(json_array_get(added, i), "store");
+		const char *code = json_text(json_array_get(added, i), "store");
 		size_t digits = digits_in_common(known, code);
 
 		if (digits > 0 && (strlen(code) != digits || !is_number(code)))

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -55,7 +56,7 @@ static json_t *joined(const json_t *list, const char *field)
 	json_t *all = json_string("");
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
-		const char *text = answer_text(json_array_get(list, i), field);
+		const char *text = json_text(json_array_get(list, i), field);
 		json_t *longer = json_pack("s++", json_string_value(all),
 					   json_string_length(all) > 0 && *text != '\0' ? "," : "",
 					   text);

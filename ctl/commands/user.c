@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -67,7 +68,7 @@ static int sign_in(const char *name, struct service *s)
 			    client_call(s, "POST", "/v1/session", json_incref(body), &answer) :
 			    EXIT_FAILED;
 	}
-	snprintf(s->token, sizeof(s->token), "%s", answer_text(answer, "token"));
+	snprintf(s->token, sizeof(s->token), "%s", json_text(answer, "token"));
 	json_decref(answer);
 	json_decref(body);
 	return r;
@@ -226,7 +227,7 @@ static int set_up_totp(const struct service *s, const char *name, json_t **ret)
 	if (r != EXIT_OK)
 		return r;
 	say(T("enter this secret in your authenticator app: %s", "请在身份验证器中输入密钥：%s"),
-	    answer_text(begun, "secret"));
+	    json_text(begun, "secret"));
 	json_decref(begun);
 	code = read_secret(T("The code that the app shows: ", "身份验证器显示的动态码："));
 	if (code == NULL)

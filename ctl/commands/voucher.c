@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "common/io/formats/voucher_file.h"
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
@@ -20,7 +21,7 @@ static int ask(const struct ctl *ctl, const struct args *args, json_t **ret)
 		 client_segment(args->positions[1], entity),
 		 args_has(args, "daily") ? "day" : "month");
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, ret);
-	if (r == EXIT_OK && strcmp(answer_text(*ret, "state"), "closed") != 0)
+	if (r == EXIT_OK && strcmp(json_text(*ret, "state"), "closed") != 0)
 		say(T("the month is not closed, so these vouchers may still change",
 		      "该月尚未月结，这些凭证仍可能变动"));
 	return r;

@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <zip.h>
 
+#include "common/io/json_text.h"
 #include "common/io/upgrade_status.h"
 #include "ctl/doctor/doctor_run.h"
 #include "ctl/doctor/redact.h"
@@ -177,15 +178,15 @@ static void redact_status_line(FILE *f, const char *line)
 /* Write a record of `journalctl -o json` as one line. */
 static void write_record(FILE *f, const json_t *record)
 {
-	const long long us = strtoll(answer_text(record, "__REALTIME_TIMESTAMP"), NULL, 10);
+	const long long us = strtoll(json_text(record, "__REALTIME_TIMESTAMP"), NULL, 10);
 	const char *message = json_string_value(json_object_get(record, "MESSAGE"));
 	const time_t seconds = (time_t)(us / 1000000);
-	const long pid = strtol(answer_text(record, "_PID"), NULL, 10);
+	const long pid = strtol(json_text(record, "_PID"), NULL, 10);
 	char at[32];
 
 	strftime(at, sizeof(at), "%FT%T", gmtime(&seconds));
 	fprintf(f, "%s.%03lldZ [%ld] <%ld> ", at, us / 1000 % 1000, pid,
-		strtol(answer_text(record, "PRIORITY"), NULL, 10));
+		strtol(json_text(record, "PRIORITY"), NULL, 10));
 	if (message == NULL) /* it is not UTF-8 */
 		fputs(REDACTED, f);
 	else if (pid == 1 && json_object_get(record, "MESSAGE_ID") != NULL)

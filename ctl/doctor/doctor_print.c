@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/doctor/finding_text.h"
+#include "common/io/json_text.h"
 #include "common/io/words.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -17,7 +18,7 @@
 
 static bool is_state(const json_t *finding, const char *state)
 {
-	return strcmp(answer_text(finding, "state"), state) == 0;
+	return strcmp(json_text(finding, "state"), state) == 0;
 }
 
 /* How many bytes of s to print on a line of so many columns. Does not cut words, if possible. */
@@ -79,24 +80,24 @@ static void print_finding(const struct ctl *ctl, const json_t *f, int width)
 						     "\033[32m";
 
 	printf("  %s", ctl->color ? color : "");
-	print_padded(state_name(answer_text(f, "state")), STATE_COLUMNS);
+	print_padded(state_name(json_text(f, "state")), STATE_COLUMNS);
 	fputs(ctl->color ? PLAIN : "", stdout);
-	print_padded(finding_word(answer_text(f, "check"), text_lang() == LANG_ZH), CHECK_COLUMNS);
-	print_wrapped(answer_text(f, "found"), INDENT, width);
-	print_advice(T("why: ", "原因："), answer_text(f, "cause"), width);
-	print_advice(T("do:  ", "处理："), answer_text(f, "fix"), width);
+	print_padded(finding_word(json_text(f, "check"), text_lang() == LANG_ZH), CHECK_COLUMNS);
+	print_wrapped(json_text(f, "found"), INDENT, width);
+	print_advice(T("why: ", "原因："), json_text(f, "cause"), width);
+	print_advice(T("do:  ", "处理："), json_text(f, "fix"), width);
 }
 
 static bool is_same_node(const json_t *a, const json_t *b)
 {
-	return strcmp(answer_text(a, "service"), answer_text(b, "service")) == 0 &&
-	       strcmp(answer_text(a, "name"), answer_text(b, "name")) == 0 &&
-	       strcmp(answer_text(a, "at"), answer_text(b, "at")) == 0;
+	return strcmp(json_text(a, "service"), json_text(b, "service")) == 0 &&
+	       strcmp(json_text(a, "name"), json_text(b, "name")) == 0 &&
+	       strcmp(json_text(a, "at"), json_text(b, "at")) == 0;
 }
 
 static void print_node(const struct ctl *ctl, const json_t *f)
 {
-	const char *service = answer_text(f, "service"), *name = answer_text(f, "name");
+	const char *service = json_text(f, "service"), *name = json_text(f, "name");
 	const char *what = strcmp(service, "hq") == 0    ? T("HQ", "总部") :
 			   strcmp(service, "relay") == 0 ? T("relay", "区域中继") :
 							   T("store", "门店");
@@ -104,7 +105,7 @@ static void print_node(const struct ctl *ctl, const json_t *f)
 	printf("%s%s%s", ctl->color ? "\033[1m" : "", what, *name != '\0' ? " " : "");
 	text_put(stdout, name, TEXT_WHOLE);
 	printf("%s  ", ctl->color ? PLAIN : "");
-	text_put(stdout, answer_text(f, "at"), TEXT_WHOLE);
+	text_put(stdout, json_text(f, "at"), TEXT_WHOLE);
 	putchar('\n');
 }
 
@@ -148,7 +149,7 @@ static json_t *rows_of(const json_t *findings)
 
 		for (size_t m = 0; m < sizeof(members) / sizeof(members[0]); m++)
 			(void)json_object_set_new(row, members[m],
-						  json_string(answer_text(f, members[m])));
+						  json_string(json_text(f, members[m])));
 		(void)json_array_append_new(rows, row);
 	}
 	return rows;

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
@@ -16,7 +17,7 @@ static bool is_refund(const json_t *check, const char *result)
 {
 	const json_t *refund = json_array_get(json_object_get(check, "steps"), 2);
 
-	return strcmp(answer_text(refund, "result"), result) == 0;
+	return strcmp(json_text(refund, "result"), result) == 0;
 }
 
 static int follow_check(struct ctl *ctl, const char *number)
@@ -67,11 +68,11 @@ int merchant_check_run(struct ctl *ctl, const char *merchant)
 	}
 	r = client_ask(ctl, TARGET_HQ, "POST", "/v1/crm/merchant-checks",
 		       json_pack("{s:s, s:s*}", "code", code, "merchant", merchant), &begun);
-	if (answer_text(begun, "message")[0] != '\0')
+	if (json_text(begun, "message")[0] != '\0')
 		say(T("the gateway's answer: %s", "支付网关的答复：%s"),
-		    answer_text(begun, "message"));
+		    json_text(begun, "message"));
 	if (r == EXIT_OK)
-		r = follow_check(ctl, answer_text(begun, "number"));
+		r = follow_check(ctl, json_text(begun, "number"));
 	json_decref(begun);
 	return r;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/words.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -99,7 +100,7 @@ static void put_summary(FILE *f, const struct statement *s)
 
 	json_array_foreach(s->lines, i, x)
 	{
-		name = answer_text(x, s->other);
+		name = json_text(x, s->other);
 		if (json_object_get(others, name) == NULL)
 			(void)json_object_set_new(others, name, json_object());
 		add_amounts(json_object_get(others, name), x);
@@ -118,15 +119,15 @@ static void put_summary(FILE *f, const struct statement *s)
 
 static void put_line(FILE *f, const json_t *line)
 {
-	const char *kind = answer_text(line, "kind");
+	const char *kind = json_text(line, "kind");
 
 	fputs("<tr>", f);
-	put_cell(f, answer_text(line, "business_day"));
-	put_cell(f, answer_text(line, "txn"));
-	put_cell(f, answer_text(line, "order_no"));
+	put_cell(f, json_text(line, "business_day"));
+	put_cell(f, json_text(line, "txn"));
+	put_cell(f, json_text(line, "order_no"));
 	put_cell(f, T(kind, word("entry", kind, true)));
-	put_party_cell(f, answer_text(line, "store"));
-	put_party_cell(f, answer_text(line, "other_store"));
+	put_party_cell(f, json_text(line, "store"));
+	put_party_cell(f, json_text(line, "other_store"));
 	put_amounts(f, line);
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "common/io/csv.h"
+#include "common/io/json_text.h"
 #include "common/io/member/package_ref.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
@@ -91,7 +92,7 @@ static void put_yuan(FILE *f, const char *before, long long fen)
 static void put_package(struct going *g, const struct old_card *c, const json_t *p)
 {
 	long long then = answer_number(p, "uses"), now = answer_number(p, "uses_left");
-	char *ref = package_ref_restore(answer_text(p, "ref"), old_card_text(c, FIELD_CARD_NO));
+	char *ref = package_ref_restore(json_text(p, "ref"), old_card_text(c, FIELD_CARD_NO));
 	FILE *f = g->packages.f;
 
 	g->n_packages++;
@@ -101,10 +102,10 @@ static void put_package(struct going *g, const struct old_card *c, const json_t 
 	csv_put(f, ref);
 	free(ref);
 	fputc(',', f);
-	csv_put(f, mapping_theirs(&g->x.old.mapping, FIELD_PACKAGE, answer_text(p, "package")));
+	csv_put(f, mapping_theirs(&g->x.old.mapping, FIELD_PACKAGE, json_text(p, "package")));
 	fprintf(f, ",%lld,%lld,%lld", then, now, now - then);
 	put_yuan(f, ",", answer_number(p, "principal"));
-	fprintf(f, ",%s,", answer_text(p, "last_day"));
+	fprintf(f, ",%s,", json_text(p, "last_day"));
 	if (answer_number(p, "uses_held") > 0)
 		fprintf(f, "%lld", answer_number(p, "uses_held"));
 	fputs("\r\n", f);
@@ -136,8 +137,7 @@ static void put_card(void *ctx, struct old_card *c, const json_t *item)
 	for (size_t i = 0; i < json_array_size(holders); i++) {
 		if (json_object_get(json_array_get(holders, i), "package") != NULL)
 			continue;
-		fprintf(g->cards.f, "%s%s", blank,
-			answer_text(json_array_get(holders, i), "store"));
+		fprintf(g->cards.f, "%s%s", blank, json_text(json_array_get(holders, i), "store"));
 		blank = " ";
 		put_yuan(g->cards.f, "=", answer_number(json_array_get(holders, i), "amount"));
 	}

@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/io/json_text.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -27,7 +28,7 @@ static int read_stores(struct import *x)
 	export_set_stores(&x->old, json_object_get(answer, "items"));
 	json_decref(answer);
 	if (r != EXIT_OK || x->store == NULL ||
-	    strcmp(answer_text(x->old.stores, x->store), x->store) == 0)
+	    strcmp(json_text(x->old.stores, x->store), x->store) == 0)
 		return r;
 	return say_failed(T("there is no store %s", "没有门店 %s"), x->store);
 }
@@ -198,7 +199,7 @@ int import_check_problems(const struct import *x)
 
 bool import_item_is(const json_t *item, const char *state)
 {
-	return strcmp(answer_text(item, "state"), state) == 0;
+	return strcmp(json_text(item, "state"), state) == 0;
 }
 
 int64_t import_item_value(const json_t *item, const char *field)
@@ -300,7 +301,7 @@ int import_send(struct import *x, struct old_export *old, const char *reason,
 			const json_t *item = json_array_get(output_items(answer), i);
 
 			if (import_item_is(item, "refused"))
-				refuse(old, page[i], answer_text(item, "why"));
+				refuse(old, page[i], json_text(item, "why"));
 			else
 				on_item(ctx, page[i], item);
 		}

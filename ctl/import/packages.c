@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/holdings.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
@@ -46,7 +47,7 @@ static void find_new_stores(struct import *x)
 /* Add HQ's result for a row to the sums of its store and package, and return these. */
 static json_t *add_to_group(json_t *groups, const json_t *item)
 {
-	const char *store = answer_text(item, "store"), *package = answer_text(item, "package");
+	const char *store = json_text(item, "store"), *package = json_text(item, "package");
 	const json_t *remainder = json_object_get(item, "remainder");
 	char key[STORE_CODE_MAX + LOT_ITEM_MAX + 1];
 	json_t *group;
@@ -72,8 +73,8 @@ static void note_changed(struct package_sums *s, const struct old_card *c, const
 	(void)json_array_append_new(
 		s->changed,
 		json_pack("{s:I, s:s, s:s, s:i, s:{s:I, s:I}}", "line", (json_int_t)c->line,
-			  "store", answer_text(item, "store"), "package",
-			  answer_text(item, "package"), "uses_left", c->uses_left, "change", "uses",
+			  "store", json_text(item, "store"), "package", json_text(item, "package"),
+			  "uses_left", c->uses_left, "change", "uses",
 			  answer_number(now, "uses") - answer_number(was, "uses"), "principal",
 			  answer_number(now, "principal") - answer_number(was, "principal")));
 }
@@ -84,7 +85,7 @@ static void on_compared(void *ctx, struct old_card *c, const json_t *item)
 	const json_t *remainder = json_object_get(item, "remainder");
 	bool is_new = import_item_is(item, "taken"), is_changed = import_item_is(item, "changed");
 	bool is_here = is_changed || import_item_is(item, "same");
-	bool is_meant = s->x->store == NULL || strcmp(s->x->store, answer_text(item, "store")) == 0;
+	bool is_meant = s->x->store == NULL || strcmp(s->x->store, json_text(item, "store")) == 0;
 	json_t *group;
 
 	c->is_due = is_new;
@@ -210,7 +211,7 @@ static int check_store(const struct package_sums *s, const char *code)
 	json_decref(state);
 	json_object_foreach(s->all, key, group)
 	{
-		if (strcmp(answer_text(group, "store"), code) != 0)
+		if (strcmp(json_text(group, "store"), code) != 0)
 			continue;
 		n_new += answer_number(group, "new");
 		n_gone -= answer_number(group, "taken_before");

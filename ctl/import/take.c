@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/time_zone.h"
 #include "ctl/import/packages.h"
 #include "ctl/output/answer.h"
@@ -50,7 +51,7 @@ static void note_changed(struct taking *t, const struct old_card *c, const json_
 	(void)json_array_append_new(
 		t->changed, json_pack("{s:I, s:s, s:s, s:I, s:I, s:{s:I, s:I, s:I}}", "line",
 				      (json_int_t)c->line, "store", old_card_text(c, FIELD_STORE),
-				      "account", answer_text(item, "account"), "was",
+				      "account", json_text(item, "account"), "was",
 				      (json_int_t)import_item_value(item, "taken"), "now",
 				      (json_int_t)(c->principal + c->bonus), "change", "principal",
 				      c->principal - answer_number(was, "principal"), "bonus",
@@ -60,7 +61,7 @@ static void note_changed(struct taking *t, const struct old_card *c, const json_
 
 static void note_first_pin(struct taking *t, const struct old_card *c, const json_t *item)
 {
-	const char *who = answer_text(item, "first_pin"), *code = old_card_text(c, FIELD_STORE);
+	const char *who = json_text(item, "first_pin"), *code = old_card_text(c, FIELD_STORE);
 
 	if (who[0] == '\0')
 		return;
@@ -179,8 +180,8 @@ static int report(const struct taking *t)
 		size_t at = 0;
 
 		while (at < json_array_size(stores) &&
-		       strcmp(answer_text(json_array_get(stores, at), "store"),
-			      answer_text(store, "store")) < 0)
+		       strcmp(json_text(json_array_get(stores, at), "store"),
+			      json_text(store, "store")) < 0)
 			at++;
 		(void)json_array_insert_new(stores, at, json_copy(store));
 		if (!t->has_sent)
@@ -300,7 +301,7 @@ int take_plan(const struct import *x)
 /* Check that the file and the books have the same cards for a store that has been imported. */
 static int check_counts(const struct taking *t, const json_t *store)
 {
-	const char *code = answer_text(store, "store");
+	const char *code = json_text(store, "store");
 	json_t *state = NULL;
 	int r = import_state(&t->x, code, &state);
 	long long n_here = answer_number(state, "taken"), n_new = answer_number(store, "new");

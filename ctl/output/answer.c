@@ -2,18 +2,12 @@
 
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/words.h"
 #include "ctl/client.h"
 #include "ctl/output/campaign.h"
 #include "ctl/output/output.h"
 #include "ctl/text.h"
-
-const char *answer_text(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text != NULL ? text : "";
-}
 
 long long answer_number(const json_t *object, const char *name)
 {
@@ -69,7 +63,7 @@ int answer_gather(const struct ctl *ctl, const char *path, json_t *all)
 		r = client_ask(ctl, TARGET_HQ, "GET", whole, NULL, &page);
 		if (r == EXIT_OK && json_array_extend(all, output_items(page)) != 0)
 			r = say_failed(T("the answer is no list", "返回的内容不是列表"));
-		client_segment(answer_text(page, "next"), cursor);
+		client_segment(json_text(page, "next"), cursor);
 		json_decref(page);
 	}
 	return r;
@@ -83,13 +77,12 @@ static int follow_pages(const struct ctl *ctl, const char *path, const char *fie
 	json_t *items = json_object_get(first, field);
 	int r = EXIT_OK;
 
-	while (r == EXIT_OK && json_array_size(items) < n &&
-	       answer_text(first, "next")[0] != '\0') {
+	while (r == EXIT_OK && json_array_size(items) < n && json_text(first, "next")[0] != '\0') {
 		json_t *page = NULL;
 
 		snprintf(whole, sizeof(whole), "%s%ccursor=%s", path,
 			 strchr(path, '?') != NULL ? '&' : '?',
-			 client_segment(answer_text(first, "next"), cursor));
+			 client_segment(json_text(first, "next"), cursor));
 		r = client_ask(ctl, TARGET_HQ, "GET", whole, NULL, &page);
 		if (r == EXIT_OK &&
 		    (json_array_extend(items, json_object_get(page, field)) != 0 ||
@@ -142,7 +135,7 @@ int answer_gather_first(const struct ctl *ctl, const char *path, size_t n, json_
 bool answer_is_waiting(const json_t *answer)
 {
 	return json_object_get(answer, "subject") != NULL &&
-	       strcmp(answer_text(answer, "state"), "waiting") == 0;
+	       strcmp(json_text(answer, "state"), "waiting") == 0;
 }
 
 void answer_say_warnings(const struct ctl *ctl, json_t *answer)
@@ -154,9 +147,9 @@ void answer_say_warnings(const struct ctl *ctl, json_t *answer)
 
 		if (json_object_get(answer, "id") != NULL)
 			say(T("warning about proposal %lld: %s", "申请 %lld 的提醒：%s"),
-			    answer_number(answer, "id"), answer_text(text, T("en", "zh")));
+			    answer_number(answer, "id"), json_text(text, T("en", "zh")));
 		else
-			say(T("warning: %s", "提醒：%s"), answer_text(text, T("en", "zh")));
+			say(T("warning: %s", "提醒：%s"), json_text(text, T("en", "zh")));
 	}
 	if (ctl->format != FORMAT_JSON)
 		(void)json_object_del(answer, "warnings");
@@ -175,9 +168,9 @@ static void tidy_open_items(json_t *p)
 		const json_t *item = json_array_get(items, i);
 
 		(void)json_array_append_new(
-			rows, json_pack("{s:I, s:s}", "count",
-					(json_int_t)answer_number(item, "count"), "note",
-					answer_text(json_object_get(item, "text"), T("en", "zh"))));
+			rows,
+			json_pack("{s:I, s:s}", "count", (json_int_t)answer_number(item, "count"),
+				  "note", json_text(json_object_get(item, "text"), T("en", "zh"))));
 	}
 	(void)json_object_set_new(p, "open_items", rows);
 }
@@ -186,8 +179,8 @@ static void tidy_open_items(json_t *p)
 static const char *failure_text(const json_t *outcome)
 {
 	if (json_object_get(outcome, "detail") != NULL)
-		return answer_text(outcome, T("detail", "detail_zh"));
-	return word("failure", answer_text(outcome, "why"), text_lang() == LANG_ZH);
+		return json_text(outcome, T("detail", "detail_zh"));
+	return word("failure", json_text(outcome, "why"), text_lang() == LANG_ZH);
 }
 
 static void tidy_outcome(const struct ctl *ctl, json_t *outcome)
@@ -207,7 +200,7 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 		tidy_open_items(p);
 	campaign_tidy(ctl, p);
 	tidy_outcome(ctl, json_object_get(p, "outcome"));
-	if (ctl->format == FORMAT_TABLE && strcmp(answer_text(p, "state"), "approved") == 0 &&
+	if (ctl->format == FORMAT_TABLE && strcmp(json_text(p, "state"), "approved") == 0 &&
 	    json_object_get(json_object_get(p, "outcome"), "why") != NULL)
 		(void)json_object_set_new(p, "state",
 					  json_string("failed")); /* nobody may pay it */
@@ -253,7 +246,7 @@ static int explain_permit(const json_t *p)
 	if (json_is_true(json_object_get(json_object_get(p, "outcome"), "permitted")))
 		say(T("%s can now run the same command again, within a day",
 		      "%s 现在可以在一天内再次执行同一命令"),
-		    answer_text(p, "by"));
+		    json_text(p, "by"));
 	return EXIT_OK;
 }
 
@@ -272,7 +265,7 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 	else if (r == EXIT_OK && answer_is_waiting(p) && ctl->format == FORMAT_TABLE)
 		say(T("nothing changes until another user approves this",
 		      "须经另一人批准后才会生效"));
-	if (r == EXIT_OK && strcmp(answer_text(p, "state"), "approved") == 0)
+	if (r == EXIT_OK && strcmp(json_text(p, "state"), "approved") == 0)
 		r = judge_outcome(json_object_get(p, "outcome"));
 	json_decref(p);
 	return r;
@@ -280,7 +273,7 @@ int answer_finish_proposal(const struct ctl *ctl, int r, json_t *p)
 
 bool answer_is_stored(const json_t *answer)
 {
-	return strcmp(answer_text(answer, "state"), "stored") == 0;
+	return strcmp(json_text(answer, "state"), "stored") == 0;
 }
 
 static int finish_stored(const struct ctl *ctl, int r, json_t *answer)
@@ -291,7 +284,7 @@ static int finish_stored(const struct ctl *ctl, int r, json_t *answer)
 		(void)json_object_del(shown, "message");
 	r = answer_finish(ctl, r, shown);
 	if (ctl->format != FORMAT_JSON)
-		say("%s", answer_text(json_object_get(answer, "message"), T("en", "zh")));
+		say("%s", json_text(json_object_get(answer, "message"), T("en", "zh")));
 	json_decref(answer);
 	return r;
 }
@@ -350,7 +343,7 @@ void answer_warn_of_gaps(const json_t *answer)
 		      "missing: %lld, first %s",
 		      "有 %lld 家门店离线或尚有流水未入账（如 %s），其最新流水未计入"),
 		    answer_number(coverage, "stores") - answer_number(coverage, "complete"),
-		    answer_text(json_array_get(behind, 0), "store"));
+		    json_text(json_array_get(behind, 0), "store"));
 	if (answer_number(answer, "unsummed_count") > 0)
 		say(T("booked entries that HQ has not summed yet, and that this result lacks: %lld; "
 		      "ask again later",

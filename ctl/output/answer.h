@@ -7,8 +7,7 @@
 
 #include "ctl/args.h"
 
-/* A field; "" or 0 if there is none. */
-const char *answer_text(const json_t *object, const char *name);
+/* A field; 0 if there is none. */
 long long answer_number(const json_t *object, const char *name);
 
 /* Print the answer of a call that ended with r, and return the exit code. Takes the answer. */

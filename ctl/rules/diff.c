@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "common/core/till/catalog.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
@@ -240,7 +241,7 @@ static void compare_catalogs(json_t *rows, const struct catalog *older, const st
 
 	json_object_foreach(was, key, row)
 	{
-		p.rule = answer_text(row, "id");
+		p.rule = json_text(row, "id");
 		if (json_object_get(now, key) == NULL)
 			add_row(&p, "removed", NULL, NULL, NULL);
 		else
@@ -248,7 +249,7 @@ static void compare_catalogs(json_t *rows, const struct catalog *older, const st
 	}
 	json_object_foreach(now, key, row)
 	{
-		p.rule = answer_text(row, "id");
+		p.rule = json_text(row, "id");
 		if (json_object_get(was, key) == NULL)
 			add_rule(&p, row);
 	}

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/io/db/sqljson.h"
 
@@ -39,27 +40,23 @@ static void set_account(json_t *named, const char *field, const char *text)
 		set_text(named, field, text);
 }
 
-static const char *text_of(const json_t *object, const char *field)
-{
-	return json_string_value(json_object_get(object, field));
-}
-
 static void read_body(const struct hqd *h, const json_t *body, json_t *named)
 {
 	const json_t *subject = json_object_get(body, "subject"),
 		     *id = json_object_get(subject, "id");
-	const char *card_no = text_of(body, "card_no"), *txn = text_of(body, "txn");
+	const char *card_no = json_text_or_null(body, "card_no"),
+		   *txn = json_text_or_null(body, "txn");
 	char store[STORE_CODE_MAX], number[24];
 	uint8_t card[ACCOUNT_ID_BYTES];
 	uint32_t incarnation;
 	uint64_t seq;
 
 	snprintf(number, sizeof(number), "%lld", (long long)json_integer_value(id));
-	set_text(named, "kind", text_of(subject, "kind"));
+	set_text(named, "kind", json_text_or_null(subject, "kind"));
 	set_text(named, "subject", json_is_integer(id) ? number : json_string_value(id));
-	set_account(named, "account", text_of(body, "account"));
-	set_account(named, "into", text_of(body, "into"));
-	set_text(named, "store", text_of(body, "store"));
+	set_account(named, "account", json_text_or_null(body, "account"));
+	set_account(named, "into", json_text_or_null(body, "into"));
+	set_text(named, "store", json_text_or_null(body, "store"));
 	if (card_no != NULL) {
 		account_id(h->account_key, card_no, strlen(card_no), card);
 		sqljson_set(named, json_pack("{s:o}", "card_hash", sqljson_uuid(card)));
@@ -131,8 +128,8 @@ void action_subject_mask_reason(json_t *fields)
 	if (!json_is_string(reason))
 		return;
 	text = xcheck(strdup(json_string_value(reason)));
-	mask_number(text, text_of(fields, "card_no"));
-	mask_number(text, text_of(fields, "new_card_no"));
+	mask_number(text, json_text_or_null(fields, "card_no"));
+	mask_number(text, json_text_or_null(fields, "new_card_no"));
 	if (strcmp(text, json_string_value(reason)) != 0 && json_string_set(reason, text) < 0)
 		abort();
 	free(text);

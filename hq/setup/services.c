@@ -13,6 +13,7 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
 #include "common/io/formats/text.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/setup/config_file.h"
 #include "hq/setup/machine.h"
@@ -144,13 +145,6 @@ static bool is_success(const struct reply *reply)
 	return reply->code == CURLE_OK && (reply->status == 200 || reply->status == 201);
 }
 
-const char *services_text(const json_t *answer, const char *field)
-{
-	const char *text = json_string_value(json_object_get(answer, field));
-
-	return text != NULL ? text : "";
-}
-
 int services_call(const struct local_service *s, const char *path, json_t *body,
 		  const char *harmless, json_t **ret)
 {
@@ -161,7 +155,7 @@ int services_call(const struct local_service *s, const char *path, json_t *body,
 	if (reply.code != CURLE_OK)
 		r = machine_fail(T("%s does not answer: %s", "%s 没有应答：%s"), s->unit,
 				 curl_easy_strerror(reply.code));
-	else if (harmless != NULL && strcmp(services_text(error, "code"), harmless) == 0)
+	else if (harmless != NULL && strcmp(json_text(error, "code"), harmless) == 0)
 		r = ERR_EXISTS;
 	else if (reply.status == 202)
 		r = ERR_AGAIN;
@@ -169,7 +163,7 @@ int services_call(const struct local_service *s, const char *path, json_t *body,
 		r = machine_fail(T("%s has answered %s with status %ld: %s",
 				   "%s 对 %s 的应答状态为 %ld：%s"),
 				 s->unit, path, reply.status,
-				 services_text(json_object_get(error, "message"), T("en", "zh")));
+				 json_text(json_object_get(error, "message"), T("en", "zh")));
 	else if (ret != NULL)
 		*ret = json_incref(reply.body);
 	json_decref(reply.body);

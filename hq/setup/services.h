@@ -44,7 +44,4 @@ int MUST_CHECK services_call(const struct local_service *s, const char *path, js
  * fails. */
 json_t *services_poll(const struct local_service *s, const char *path);
 
-/* A text field of an answer; "" if it is missing. */
-const char *services_text(const json_t *answer, const char *field);
-
 #endif

@@ -14,6 +14,7 @@
 
 #include "common/io/config/data_dir.h"
 #include "common/io/formats/text.h"
+#include "common/io/json_text.h"
 #include "common/io/keys.h"
 #include "hq/setup/config_file.h"
 #include "hq/setup/database.h"
@@ -131,8 +132,7 @@ static int check_service(const struct plan *p, const struct local_service *s)
 static bool runs_other_version(void)
 {
 	json_t *health = services_poll(&local_hq, "/v1/health");
-	bool is_other = health != NULL &&
-			strcmp(services_text(health, "version"), TRIB_VERSION) != 0;
+	bool is_other = health != NULL && strcmp(json_text(health, "version"), TRIB_VERSION) != 0;
 
 	json_decref(health);
 	return is_other;
@@ -218,21 +218,20 @@ static void print_console(const json_t *r)
 		 "Console         %s  (on this machine: %s)\n",
 		 "\n%s 已搭建完成。\n\n"
 		 "管理后台  %s（本机访问：%s）\n"),
-	       services_text(r, "chain"),
-	       services_text(r, has(r, "console") ? "console" : "local_console"),
-	       services_text(r, "local_console"));
+	       json_text(r, "chain"), json_text(r, has(r, "console") ? "console" : "local_console"),
+	       json_text(r, "local_console"));
 	if (has(r, "user"))
-		printf(T("User            %s\n", "用户      %s\n"), services_text(r, "user"));
+		printf(T("User            %s\n", "用户      %s\n"), json_text(r, "user"));
 	if (has(r, "invitation"))
 		printf(T("Invitation      %s\n"
 			 "In the console, choose \"I have an invitation\". It works once, within 72 hours.\n",
 			 "邀请码    %s\n"
 			 "请在管理后台选择“我有邀请码”。邀请码 72 小时内有效，只能使用一次。\n"),
-		       services_text(r, "invitation"));
+		       json_text(r, "invitation"));
 	if (has(r, "page"))
 		printf(T("\nMember's page   %s  (it opens once you have set SMS up in the console)\n",
 			 "\n会员中心  %s（在控制台中设置短信后开放）\n"),
-		       services_text(r, "page"));
+		       json_text(r, "page"));
 }
 
 static void print_text(const struct plan *p, const json_t *r)
@@ -241,7 +240,7 @@ static void print_text(const struct plan *p, const json_t *r)
 	if (has(r, "counter"))
 		printf(T("\nCounter         %s  (on this machine: %s)\n",
 			 "\n收银端    %s（本机访问：%s）\n"),
-		       services_text(r, "counter"), services_text(r, "local_counter"));
+		       json_text(r, "counter"), json_text(r, "local_counter"));
 	if (has(r, "manager_code"))
 		printf(T("Store           %s\n"
 			 "Manager's code  %s\n"
@@ -249,7 +248,7 @@ static void print_text(const struct plan *p, const json_t *r)
 			 "门店      %s\n"
 			 "店长码    %s\n"
 			 "请在收银端输入店长码并设置密码。店长码 7 天内有效，只能使用一次。\n"),
-		       services_text(r, "store"), services_text(r, "manager_code"));
+		       json_text(r, "store"), json_text(r, "manager_code"));
 	if (p->has_crm)
 		fputs(T("\ntrib-crm runs. The console has its pages under CRM.\n",
 			"\n客户关系服务（trib-crm）已启用，见管理后台的“客户关系”。\n"),
@@ -262,7 +261,7 @@ static void print_text(const struct plan *p, const json_t *r)
 			 "\n备份位置  %s\n"
 			 "恢复密钥  %s\n"
 			 "请把这两项抄下，存放在本机以外的地方。没有恢复密钥，任何备份都无法恢复；它不会再次显示。\n"),
-		       services_text(r, "backup"), services_text(r, "recovery_key"));
+		       json_text(r, "backup"), json_text(r, "recovery_key"));
 	if (!p->is_live)
 		fputs(T("\nBrowsers warn of this machine's own certificates until you install them.\n"
 			"In the console, under Settings, add a recipient for alerts.\n",

@@ -11,6 +11,7 @@
 #include "common/io/config/data_dir.h"
 #include "common/io/fault.h"
 #include "common/io/formats/text.h"
+#include "common/io/json_text.h"
 #include "common/io/staff.h"
 #include "hq/setup/config_file.h"
 #include "hq/setup/database.h"
@@ -168,7 +169,7 @@ static int issue_code(const struct local_service *s, const char *path, json_t *b
 		machine_say(T("the enrolment of %s is proposed", "已提交 %s 的入网申请"), s->unit);
 	if (r < 0)
 		return r == ERR_EXISTS ? 0 : r;
-	record_set(s->unit, services_text(answer, "code"));
+	record_set(s->unit, json_text(answer, "code"));
 	json_decref(answer);
 	return record_save();
 }
@@ -189,7 +190,7 @@ static int enroll(const struct local_service *s, const struct local_service *abo
 	r = machine_run(s->unit,
 			WORDS(machine_program(s->program, program), "enroll", "--config", config,
 			      "--code", record_get(s->unit), option, at, key_option,
-			      services_text(endpoints, "curve_key")),
+			      json_text(endpoints, "curve_key")),
 			NULL);
 	json_decref(endpoints);
 	FAULT_POINT("setup.enrolled");
@@ -202,7 +203,7 @@ static bool are_books_verified(const void *needs_relay)
 	json_t *health = services_poll(&local_hq, "/v1/health");
 	bool is_up = (needs_relay == NULL ||
 		      json_integer_value(json_object_get(health, "regions_up")) > 0) &&
-		     strcmp(services_text(health, "books"), "verified") == 0;
+		     strcmp(json_text(health, "books"), "verified") == 0;
 
 	json_decref(health);
 	return is_up;
@@ -329,7 +330,7 @@ static bool has_settings(const void *code)
 		return false;
 	health = services_poll(&local_store, "/v1/health");
 	has = json_integer_value(json_object_get(health, "down_seq")) >= atoll(sent) &&
-	      strcmp(services_text(health, "history"), "awaited") != 0;
+	      strcmp(json_text(health, "history"), "awaited") != 0;
 	json_decref(health);
 	return has;
 }
@@ -413,12 +414,11 @@ static int pair_lane(void)
 
 	if (r == 0)
 		r = services_call(&local_online, "/v1/pair",
-				  json_pack("{s:s}", "code", services_text(code, "code")), NULL,
-				  &lane);
+				  json_pack("{s:s}", "code", json_text(code, "code")), NULL, &lane);
 	FAULT_POINT("setup.paired");
 	if (r == 0)
 		r = machine_write(local_crm.unit, local_crm.data_dir, ONLINE_TOKEN_FILE,
-				  services_text(lane, "token"));
+				  json_text(lane, "token"));
 	json_decref(code);
 	json_decref(lane);
 	return r;
@@ -513,8 +513,8 @@ static int invite_again(const char *name, json_t *result)
 		return ERR_IO;
 	json_array_foreach(json_object_get(users, "items"), i, user)
 	{
-		is_invited |= strcmp(services_text(user, "name"), name) == 0 &&
-			      strcmp(services_text(user, "state"), "enabled") == 0 &&
+		is_invited |= strcmp(json_text(user, "name"), name) == 0 &&
+			      strcmp(json_text(user, "state"), "enabled") == 0 &&
 			      json_is_false(json_object_get(user, "has_password"));
 	}
 	json_decref(users);

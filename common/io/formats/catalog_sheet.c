@@ -7,6 +7,7 @@
 #include "common/io/formats/cell.h"
 #include "common/io/formats/text.h"
 #include "common/io/formats/unpack.h"
+#include "common/io/json_text.h"
 #include "common/io/rules/catalog_file.h"
 #include "common/io/rules/rule_source.h"
 #include "common/io/rules/rule_words.h"
@@ -31,13 +32,6 @@ struct reading {
 	json_t *mistakes, *notes;
 	size_t n_mistakes;
 };
-
-static const char *get(const json_t *row, const char *key)
-{
-	const char *text = json_string_value(json_object_get(row, key));
-
-	return text != NULL ? text : "";
-}
 
 static uint32_t line_of(const json_t *row)
 {
@@ -192,10 +186,10 @@ static void check_length(struct reading *r, const struct sheet *s)
 /* Append one cell of a row to another. */
 static void merge(json_t *row, const char *to, const char *from)
 {
-	if (*get(row, from) != '\0')
+	if (*json_text(row, from) != '\0')
 		put(row, to,
-		    json_sprintf("%s%s%s", get(row, to), *get(row, to) != '\0' ? " " : "",
-				 get(row, from)));
+		    json_sprintf("%s%s%s", json_text(row, to),
+				 *json_text(row, to) != '\0' ? " " : "", json_text(row, from)));
 }
 
 /* A heading such as 单价（元/斤） gives the unit of rows that have none. */
@@ -204,17 +198,17 @@ static void take_unit_of(struct reading *r, json_t *row, const char *key)
 	char plain[SHEET_CELL_BYTES];
 	const char *unit = NULL;
 
-	if (*get(row, key) == '\0' || *get(row, "option_for") != '\0')
+	if (*json_text(row, key) == '\0' || *json_text(row, "option_for") != '\0')
 		return;
 	cell_narrow(r->headings[column_of(r, key)].text, " ", plain);
 	if (cell_contains(plain, "/斤|每斤|/500g|/500克"))
 		unit = "斤";
 	else if (cell_contains(plain, "/kg|/公斤|/千克|每公斤|每千克"))
 		unit = "kg";
-	if (unit != NULL && *get(row, "unit") == '\0')
+	if (unit != NULL && *json_text(row, "unit") == '\0')
 		put(row, "unit", json_string(unit));
-	else if (unit != NULL && cell_word(get(row, "unit"), "kg|斤") &&
-		 strcmp(get(row, "unit"), unit) != 0)
+	else if (unit != NULL && cell_word(json_text(row, "unit"), "kg|斤") &&
+		 strcmp(json_text(row, "unit"), unit) != 0)
 		add_mistake(r, line_of(row), column_of(r, key),
 			    T("is for another unit of weight than the article's",
 			      "重量单位与该商品的单位不一致"));
@@ -225,7 +219,7 @@ static void settle_unit(struct reading *r, json_t *row)
 	take_unit_of(r, row, "price_yuan");
 	take_unit_of(r, row, "member_price_yuan");
 	take_unit_of(r, row, "cost_yuan");
-	if (*get(row, "weighed") != '\0' && !cell_word(get(row, "unit"), "kg|斤"))
+	if (*json_text(row, "weighed") != '\0' && !cell_word(json_text(row, "unit"), "kg|斤"))
 		add_mistake(r, line_of(row), column_of(r, "weighed"),
 			    T("a weighed article needs the unit kg or 斤",
 			      "称重商品的单位须为 kg 或斤"));
@@ -234,13 +228,14 @@ static void settle_unit(struct reading *r, json_t *row)
 /* Menus merge these cells over the rows of a product's sizes. The file has them only in the first row. */
 static void name_variant(json_t *row, const json_t *above)
 {
-	if (*get(row, "name") == '\0' && *get(row, "variant") != '\0') {
-		put(row, "name", json_string(get(above, "product")));
-		if (*get(row, "category") == '\0')
-			put(row, "category", json_string(get(above, "category")));
+	if (*json_text(row, "name") == '\0' && *json_text(row, "variant") != '\0') {
+		put(row, "name", json_string(json_text(above, "product")));
+		if (*json_text(row, "category") == '\0')
+			put(row, "category", json_string(json_text(above, "category")));
 	}
-	put(row, "product", json_string(get(row, "name")));
-	if (*get(row, "name") != '\0' && strstr(get(row, "name"), get(row, "variant")) == NULL)
+	put(row, "product", json_string(json_text(row, "name")));
+	if (*json_text(row, "name") != '\0' &&
+	    strstr(json_text(row, "name"), json_text(row, "variant")) == NULL)
 		merge(row, "name", "variant");
 }
 
@@ -273,7 +268,8 @@ static void read_row(struct reading *r, const struct sheet *s)
 	merge(row, "barcodes", "scale_code");
 	settle_unit(r, row);
 	/* Exports repeat the price where members get nothing off. That would undo its next rise. */
-	if (strtod(get(row, "member_price_yuan"), NULL) == strtod(get(row, "price_yuan"), NULL))
+	if (strtod(json_text(row, "member_price_yuan"), NULL) ==
+	    strtod(json_text(row, "price_yuan"), NULL))
 		(void)json_object_del(row, "member_price_yuan");
 	json_decref(row);
 }
@@ -297,11 +293,11 @@ static bool on_row(struct sheet *s)
 static json_t *default_sku(const json_t *row)
 {
 	char codes[SHEET_CELL_BYTES];
-	const char *name = get(row, "name");
+	const char *name = json_text(row, "name");
 	uint8_t hash[RULE_HASH_BYTES];
 	size_t n = 0;
 
-	cell_narrow(get(row, "barcodes"), "", codes);
+	cell_narrow(json_text(row, "barcodes"), "", codes);
 	while (codes[n] > ' ' && codes[n] <= '~' && strchr(",;|", codes[n]) == NULL)
 		n++;
 	if (n > 0)
@@ -322,15 +318,16 @@ static void fill_skus(json_t *rows)
 
 	json_array_foreach(rows, i, row)
 	{
-		if (*get(row, "stores") == '\0')
-			put(is_shared, get(row, "sku"),
-			    json_boolean(json_object_get(is_shared, get(row, "sku")) != NULL));
+		if (*json_text(row, "stores") == '\0')
+			put(is_shared, json_text(row, "sku"),
+			    json_boolean(json_object_get(is_shared, json_text(row, "sku")) !=
+					 NULL));
 	}
 	json_array_foreach(rows, i, row)
 	{
-		if (*get(row, "sku") == '\0')
+		if (*json_text(row, "sku") == '\0')
 			put(row, "sku", default_sku(row));
-		else if (json_is_true(json_object_get(is_shared, get(row, "sku"))))
+		else if (json_is_true(json_object_get(is_shared, json_text(row, "sku"))))
 			merge(row, "sku", "variant");
 	}
 	json_decref(is_shared);
@@ -344,16 +341,16 @@ static void mark_stocked(json_t *rows)
 
 	json_array_foreach(rows, i, row)
 	{
-		const char *count = get(row, "first_count");
+		const char *count = json_text(row, "first_count");
 
 		if (count[strspn(count, "0.")] != '\0')
-			put(kept, get(row, "category"), json_true());
+			put(kept, json_text(row, "category"), json_true());
 	}
 	json_array_foreach(rows, i, row)
 	{
-		if (*get(row, "first_count") == '\0' || *get(row, "stocked") != '\0')
+		if (*json_text(row, "first_count") == '\0' || *json_text(row, "stocked") != '\0')
 			continue;
-		if (json_object_get(kept, get(row, "category")) != NULL)
+		if (json_object_get(kept, json_text(row, "category")) != NULL)
 			put(row, "stocked", json_string("yes"));
 		else
 			(void)json_object_del(row, "first_count");
@@ -374,14 +371,15 @@ static void check_scale_codes(struct reading *r)
 
 	json_array_foreach(r->rows, i, row)
 	{
-		if (*without_zeros(get(row, "scale_code")) != '\0')
-			put(by_code, without_zeros(get(row, "scale_code")), json_incref(row));
+		if (*without_zeros(json_text(row, "scale_code")) != '\0')
+			put(by_code, without_zeros(json_text(row, "scale_code")), json_incref(row));
 	}
 	json_array_foreach(r->rows, i, row)
 	{
-		const json_t *other = json_object_get(by_code, without_zeros(get(row, "sku")));
+		const json_t *other =
+			json_object_get(by_code, without_zeros(json_text(row, "sku")));
 
-		if (other != NULL && strcmp(get(other, "sku"), get(row, "sku")) != 0)
+		if (other != NULL && strcmp(json_text(other, "sku"), json_text(row, "sku")) != 0)
 			add_mistake(
 				r, line_of(other), column_of(r, "scale_code"),
 				T("is also another article's SKU; change it, "
@@ -398,7 +396,7 @@ static size_t count_filled(const json_t *rows, const char *key)
 	size_t n = 0;
 
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		n += *get(json_array_get(rows, i), key) != '\0';
+		n += *json_text(json_array_get(rows, i), key) != '\0';
 	return n;
 }
 
@@ -428,7 +426,7 @@ static json_t *keys_of(const struct reading *r)
 static void write_line(FILE *f, json_t *keys, const json_t *row)
 {
 	for (void *at = json_object_iter(keys); at != NULL;) {
-		const char *text = get(row, json_object_iter_key(at));
+		const char *text = json_text(row, json_object_iter_key(at));
 		const char *quote = strpbrk(text, ",\"") != NULL ? "\"" : "";
 
 		fputs(quote, f);
@@ -482,11 +480,11 @@ static void note_articles(struct reading *r, const char *key, const char *words,
 	{
 		json_t *before = names;
 
-		if (*get(row, "option_for") != '\0' || !cell_word(get(row, key), words) ||
-		    ++n > NOTE_MAX_NAMES)
+		if (*json_text(row, "option_for") != '\0' ||
+		    !cell_word(json_text(row, key), words) || ++n > NOTE_MAX_NAMES)
 			continue;
 		names = xcheck(json_sprintf("%s%s%s", json_string_value(before),
-					    n > 1 ? T(", ", "、") : "", get(row, "name")));
+					    n > 1 ? T(", ", "、") : "", json_text(row, "name")));
 		json_decref(before);
 	}
 	if (n > 0)

@@ -7,6 +7,7 @@
 #include "common/io/csv.h"
 #include "common/io/formats/text.h"
 #include "common/io/formats/xlsx.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 
 #define CELL_BYTES 1024
@@ -35,7 +36,7 @@ bool voucher_file_check(const struct voucher_map *m, const json_t *lines,
 		if (voucher_map_account(m, line) != NULL)
 			continue;
 		snprintf(name, sizeof(name), T("\"%.40s\"", "“%.40s”"),
-			 voucher_text(line, "book_account"));
+			 json_text(line, "book_account"));
 		if (strstr(lacking, name) == NULL && len + 2 * sizeof(name) < sizeof(lacking))
 			len += (size_t)snprintf(lacking + len, sizeof(lacking) - len, "%s%s",
 						len > 0 ? T(" and no code for ", "、") : "", name);
@@ -53,19 +54,19 @@ static long long number_of(const json_t *line, const char *name)
 
 static char *cell_of(const struct export *x, const struct voucher_column *c, const json_t *line)
 {
-	bool is_of_entity = strcmp(voucher_text(line, "book_account"), "settlement") == 0;
+	bool is_of_entity = strcmp(json_text(line, "book_account"), "settlement") == 0;
 	const char *text = "";
 	char made[CELL_BYTES];
 
 	switch (c->field) {
 	case VOUCHER_DATE:
-		text = voucher_text(line, "posting_day");
+		text = json_text(line, "posting_day");
 		break;
 	case VOUCHER_NUMBER:
 		snprintf(made, sizeof(made), "%lld", x->first - 1 + number_of(line, "voucher"));
 		return strdup(made);
 	case VOUCHER_SUMMARY:
-		snprintf(made, sizeof(made), "%s %s", voucher_text(line, "origin"), x->map.summary);
+		snprintf(made, sizeof(made), "%s %s", json_text(line, "origin"), x->map.summary);
 		return strdup(made);
 	case VOUCHER_ACCOUNT:
 		text = voucher_map_account(&x->map, line);
@@ -80,7 +81,7 @@ static char *cell_of(const struct export *x, const struct voucher_column *c, con
 	case VOUCHER_STORE:
 	case VOUCHER_ENTITY:
 		if (is_of_entity == (c->field == VOUCHER_ENTITY))
-			text = voucher_map_party(&x->map, voucher_text(line, "party"));
+			text = voucher_map_party(&x->map, json_text(line, "party"));
 		break;
 	case VOUCHER_TEXT:
 		text = c->text != NULL ? c->text : "";

@@ -5,6 +5,7 @@
 
 #include "common/io/formats/text.h"
 #include "common/io/http/json_body.h"
+#include "common/io/json_text.h"
 
 static const struct body_text any_text = { 0, 100, BODY_ANY };
 
@@ -82,28 +83,21 @@ bool voucher_map_read(const char *text, size_t len, struct voucher_map *ret,
 	return is_read;
 }
 
-const char *voucher_text(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text != NULL ? text : "";
-}
-
 const char *voucher_map_account(const struct voucher_map *m, const json_t *line)
 {
-	const char *account = voucher_text(line, "book_account");
-	const char *const details[] = { voucher_text(line, "tender"), voucher_text(line, "party") };
+	const char *account = json_text(line, "book_account");
+	const char *const details[] = { json_text(line, "tender"), json_text(line, "party") };
 	char key[512];
 
 	for (size_t i = 0; i < 2; i++) {
 		snprintf(key, sizeof(key), "%s.%s", account, details[i]);
 		if (json_object_get(m->accounts, key) != NULL)
-			return voucher_text(m->accounts, key);
+			return json_text(m->accounts, key);
 	}
 	return json_string_value(json_object_get(m->accounts, account));
 }
 
 const char *voucher_map_party(const struct voucher_map *m, const char *party)
 {
-	return json_object_get(m->parties, party) != NULL ? voucher_text(m->parties, party) : party;
+	return json_object_get(m->parties, party) != NULL ? json_text(m->parties, party) : party;
 }

@@ -44,9 +44,6 @@ struct voucher_map {
 bool voucher_map_read(const char *text, size_t len, struct voucher_map *ret,
 		      struct file_refusal *ret_refusal);
 
-/* A text of a voucher's line, or of the mapping; "" if there is none. */
-const char *voucher_text(const json_t *object, const char *name);
-
 /* The code of a line's account. The key "account.tender" or "account.party" goes before "account".
  * NULL: the file has none. */
 const char *voucher_map_account(const struct voucher_map *m, const json_t *line);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/member/member_record.h"
 #include "common/io/time_zone.h"
 
@@ -30,15 +31,15 @@ bool member_is_child(const char *birthday, int64_t wall_ms)
 
 bool member_needs_guardian(const json_t *record, int64_t wall_ms)
 {
-	return member_is_child(member_text(record, "birthday"), wall_ms) &&
-	       member_text(record, "guardian")[0] == '\0';
+	return member_is_child(json_text(record, "birthday"), wall_ms) &&
+	       json_text(record, "guardian")[0] == '\0';
 }
 
 void member_check_age(struct body_scope *s, const json_t *record, const json_t *change,
 		      int64_t wall_ms)
 {
 	const json_t *consent = json_object_get(change, "consent");
-	const char *birthday = member_text(record, "birthday");
+	const char *birthday = json_text(record, "birthday");
 
 	if (member_needs_guardian(record, wall_ms) &&
 	    (json_object_get(change, "birthday") != NULL ||
@@ -48,7 +49,7 @@ void member_check_age(struct body_scope *s, const json_t *record, const json_t *
 			    "a member under 14 needs the name of a guardian who consents");
 	else if (json_is_object(consent) &&
 		 (member_is_child(birthday, wall_ms) ||
-		  member_is_child_on(birthday, member_text(consent, "given_on"))))
+		  member_is_child_on(birthday, json_text(consent, "given_on"))))
 		body_refuse(s, "consent", CODE_BAD_VALUE, "不能向不满 14 周岁的会员发送优惠信息",
 			    "a member under 14 cannot agree to offers");
 }

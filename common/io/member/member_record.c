@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "common/core/ids.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
@@ -60,13 +61,6 @@ void member_phone_mask(const char *phone, char *ret)
 	ret[n] = '\0';
 }
 
-const char *member_text(const json_t *record, const char *field)
-{
-	const char *text = json_string_value(json_object_get(record, field));
-
-	return text != NULL ? text : "";
-}
-
 static const char *or_null(const char *text)
 {
 	return text[0] != '\0' ? text : NULL;
@@ -74,11 +68,11 @@ static const char *or_null(const char *text)
 
 json_t *member_masked(const json_t *record)
 {
-	const char *name = member_text(record, "name");
+	const char *name = json_text(record, "name");
 	char phone[MEMBER_PHONE_MAX + 1], first[8] = "";
 	int n = 1;
 
-	member_phone_mask(member_text(record, "phone"), phone);
+	member_phone_mask(json_text(record, "phone"), phone);
 	if (name[0] != '\0') {
 		while (n < 4 && (name[n] & 0xc0) == 0x80) /* the rest of a character in UTF-8 */
 			n++;

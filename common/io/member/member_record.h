@@ -36,9 +36,6 @@ bool member_email_is_valid(const char *text);
 /* Read only "phone" into MEMBER_PHONE_MAX + 1 bytes; "" if it is absent or wrong. */
 void member_read_phone(struct body_scope *s, char *ret);
 
-/* A field's text, borrowed; "" if the record lacks it or is NULL. */
-const char *member_text(const json_t *record, const char *field);
-
 /* A new object {"name": "王**", "phone": "138****5678"}, with null for what the record lacks. */
 json_t *member_masked(const json_t *record);
 

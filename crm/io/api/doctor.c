@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "common/io/doctor/daemons.h"
+#include "common/io/json_text.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/data_keys.h"
 #include "crm/io/events/webhooks.h"
@@ -69,10 +70,10 @@ static void check_messages(json_t *f, const struct crmd *d)
 			   sender_obstacle());
 	json_array_foreach(channels, i, channel)
 	{
-		if (strcmp(provider_text(channel, "state"), "paused") == 0)
+		if (strcmp(json_text(channel, "state"), "paused") == 0)
 			doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_channel_paused",
-				   "{s:s, s:s, s:s}", "channel", provider_text(channel, "channel"),
-				   "reason", provider_text(channel, "reason"), "dir", d->data_dir);
+				   "{s:s, s:s, s:s}", "channel", json_text(channel, "channel"),
+				   "reason", json_text(channel, "reason"), "dir", d->data_dir);
 	}
 	json_decref(channels);
 	if (codes_are_capped())

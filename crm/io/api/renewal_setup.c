@@ -1,4 +1,5 @@
 /* GET /v1/crm/renewal-setup: the settings of renewals, and what they still need. */
+#include "common/io/json_text.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/online/till_client.h"
@@ -19,7 +20,7 @@ static void check_basics(const struct crmd *d, json_t *setup, json_t *missing)
 
 	json_array_foreach(json_object_get(setup, "plans"), i, item)
 	{
-		bool is_chosen = renewal_settings_has_plan(d, provider_text(item, "id"));
+		bool is_chosen = renewal_settings_has_plan(d, json_text(item, "id"));
 
 		(void)json_object_set_new(item, "is_chosen", json_boolean(is_chosen));
 		n_chosen += is_chosen;
@@ -49,7 +50,7 @@ static bool check_method(const struct crmd *d, const char *method, json_t *setup
 		add_need(missing, "webhook", "", NULL);
 	json_array_foreach(json_object_get(setup, "plans"), i, plan)
 	{
-		const char *id = provider_text(plan, "id");
+		const char *id = json_text(plan, "id");
 
 		if (!renewal_settings_has_plan(d, id))
 			continue;

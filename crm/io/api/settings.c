@@ -1,6 +1,7 @@
 /* The calls about the settings of providers and gateways.
  *
  *   a user's values ──HQ──> call_seal_settings() ──> HQ's proposal ──approved──> call_save_settings() */
+#include "common/io/json_text.h"
 #include "crm/io/settings/settings.h"
 
 #include "common/io/fault.h"
@@ -243,7 +244,7 @@ static json_t *without_secrets(const struct call *c, const char *text)
 {
 	for (const struct field *x = form_find(call_text(c, "name"))->fields; x->name != NULL;
 	     x++) {
-		const char *value = provider_text(c->state, x->name);
+		const char *value = json_text(c->state, x->name);
 
 		if ((x->flags & FIELD_SECRET) != 0 && value[0] != '\0' &&
 		    strstr(text, value) != NULL)

@@ -9,6 +9,7 @@
 
 #include "common/io/client/http_client.h"
 #include "common/io/config/config.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/member/member_record.h"
 #include "common/io/xalloc.h"
@@ -133,11 +134,9 @@ static void copy_key(struct channel *ch, const json_t *values)
 	char key[32];
 
 	snprintf(key, sizeof(key), "%s_key_id", ch->name);
-	snprintf(ch->provider.key_id, sizeof(ch->provider.key_id), "%s",
-		 provider_text(values, key));
+	snprintf(ch->provider.key_id, sizeof(ch->provider.key_id), "%s", json_text(values, key));
 	snprintf(key, sizeof(key), "%s_secret", ch->name);
-	snprintf(ch->provider.secret, sizeof(ch->provider.secret), "%s",
-		 provider_text(values, key));
+	snprintf(ch->provider.secret, sizeof(ch->provider.secret), "%s", json_text(values, key));
 }
 
 static void configure(struct channel *ch, const json_t *values)
@@ -297,7 +296,7 @@ static void on_token(void *ctx, const struct http_result *result)
 {
 	struct channel *ch = ctx;
 	json_t *body = parse(result);
-	const char *token = provider_text(body, "access_token");
+	const char *token = json_text(body, "access_token");
 	json_int_t valid_s = json_integer_value(json_object_get(body, "expires_in"));
 
 	ch->n_open--;
@@ -493,7 +492,7 @@ static void on_test_response(void *ctx, const struct http_result *result)
 	if (result->outcome != HTTP_ANSWERED)
 		end_test(t, provider_response_of(OUTCOME_UNKNOWN, http_result_cause(result),
 						 result->error));
-	else if (provider_text(body, "access_token")[0] != '\0')
+	else if (json_text(body, "access_token")[0] != '\0')
 		end_test(t, provider_response_of(OUTCOME_ACCEPTED, "", ""));
 	else
 		end_test(t, t->channel.classify(body));

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/member/member_record.h"
 #include "common/io/xalloc.h"
 #include "crm/io/clock.h"
@@ -21,20 +22,19 @@ static json_t *read_report(const json_t *item)
 {
 	static const struct provider_code any[] = { { NULL, OUTCOME_REFUSED } };
 	const json_t *success = json_object_get(item, "success");
-	const char *status = provider_text(item, "report_status");
+	const char *status = json_text(item, "report_status");
 	bool is_aliyun = json_is_boolean(success);
 	bool is_delivered = json_is_true(success) || strcmp(status, "SUCCESS") == 0;
 	struct provider_response refusal =
-		provider_classify(provider_text(item, is_aliyun ? "err_code" : "errmsg"), "", any);
+		provider_classify(json_text(item, is_aliyun ? "err_code" : "errmsg"), "", any);
 	char phone[MEMBER_PHONE_MAX + 1];
 
 	if (!is_aliyun && !is_delivered && strcmp(status, "FAIL") != 0)
 		return NULL;
-	if (member_phone_parse(provider_text(item, is_aliyun ? "phone_number" : "mobile"), phone) <
-	    0)
+	if (member_phone_parse(json_text(item, is_aliyun ? "phone_number" : "mobile"), phone) < 0)
 		return NULL;
 	return json_pack("{s:s, s:s, s:s?}", "recipient", contact_hash(phone).hex, "reference",
-			 provider_text(item, is_aliyun ? "out_id" : "sid"), "code",
+			 json_text(item, is_aliyun ? "out_id" : "sid"), "code",
 			 is_delivered ? NULL : refusal.code);
 }
 

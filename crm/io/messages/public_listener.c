@@ -7,6 +7,7 @@
 
 #include "common/io/config/config.h"
 #include "common/io/http/http_proxies.h"
+#include "common/io/json_text.h"
 #include "common/io/member/member_record.h"
 #include "crm/io/messages/delivery_reports.h"
 #include "crm/io/messages/send_records.h"
@@ -87,8 +88,8 @@ static int take_reply(const json_t *reply, const char *number_field, const char 
 {
 	char phone[MEMBER_PHONE_MAX + 1];
 
-	if (!is_opt_out(provider_text(reply, text_field)) ||
-	    member_phone_parse(provider_text(reply, number_field), phone) < 0)
+	if (!is_opt_out(json_text(reply, text_field)) ||
+	    member_phone_parse(json_text(reply, number_field), phone) < 0)
 		return 0;
 	return send_records_note_opt_out(contact_hash(phone), "marketing", "reply");
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/contact_key.h"
 
@@ -40,7 +41,7 @@ bool recipient_is_whole_phone(const char *phone)
 const char *recipient_address(const json_t *contact, const char *channel)
 {
 	for (size_t i = 0; i < N_ADDRESSES; i++) {
-		const char *address = provider_text(contact, addresses[i].field);
+		const char *address = json_text(contact, addresses[i].field);
 
 		if (strcmp(channel, addresses[i].channel) == 0 && address[0] != '\0' &&
 		    (strcmp(channel, "sms") != 0 || recipient_is_mainland_mobile(address)))
@@ -67,12 +68,11 @@ json_t *recipient_former_hashes(const json_t *answer)
 json_t *recipient_describe(const json_t *contact, int64_t message_id)
 {
 	json_t *hashes = json_array(), *reachable = json_array();
-	const char *lack = provider_text(contact, "phone")[0] == '+' ? "foreign_number" :
-								       "no_contact";
+	const char *lack = json_text(contact, "phone")[0] == '+' ? "foreign_number" : "no_contact";
 
 	for (size_t i = 0; i < N_ADDRESSES; i++) {
 		const char *channel = addresses[i].channel,
-			   *address = provider_text(contact, addresses[i].field);
+			   *address = json_text(contact, addresses[i].field);
 
 		if (address[0] != '\0')
 			json_array_append_new(hashes,
@@ -80,18 +80,17 @@ json_t *recipient_describe(const json_t *contact, int64_t message_id)
 		if (recipient_address(contact, channel) != NULL && channels_is_configured(channel))
 			json_array_append_new(reachable, json_string(channel));
 	}
-	return json_pack("{s:I, s:o, s:o, s:b, s:o, s:s, s:s+}", "id", (json_int_t)message_id,
-			 "hashes", hashes, "former", recipient_former_hashes(contact),
-			 "has_consent", json_is_true(json_object_get(contact, "has_consent")),
-			 "reachable", reachable, "lack", lack, "pair", "\\x",
-			 contact_pair_hash(provider_text(contact, "phone"),
-					   provider_text(contact, "account"))
-				 .hex);
+	return json_pack(
+		"{s:I, s:o, s:o, s:b, s:o, s:s, s:s+}", "id", (json_int_t)message_id, "hashes",
+		hashes, "former", recipient_former_hashes(contact), "has_consent",
+		json_is_true(json_object_get(contact, "has_consent")), "reachable", reachable,
+		"lack", lack, "pair", "\\x",
+		contact_pair_hash(json_text(contact, "phone"), json_text(contact, "account")).hex);
 }
 
 json_t *recipient_name(const json_t *contact, int64_t max)
 {
-	const char *name = provider_text(contact, "name");
+	const char *name = json_text(contact, "name");
 	size_t len = 0;
 
 	/* Anybody can choose a name at a till, so it must not bring a link into the chain's message. */
@@ -107,8 +106,7 @@ json_t *recipient_name(const json_t *contact, int64_t max)
 
 char *recipient_unsubscribe_url(const json_t *contact, const char *public_url, bool is_marketing)
 {
-	const char *phone = provider_text(contact, "phone"),
-		   *email = provider_text(contact, "email");
+	const char *phone = json_text(contact, "phone"), *email = json_text(contact, "email");
 	const struct contact_hash hashes[] = { contact_hash(phone[0] != '\0' ? phone : email),
 					       contact_hash(email) };
 	char token[UNSUBSCRIBE_TOKEN_BYTES];

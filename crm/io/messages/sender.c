@@ -7,6 +7,7 @@
 #include "common/core/ids.h"
 #include "common/io/config/config.h"
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/hq_client.h"
@@ -226,7 +227,7 @@ static void claim(void)
 static void on_contacts(void *ctx, const struct http_result *r)
 {
 	json_t *body = json_loadb(r->body, r->len, 0, NULL);
-	const char *code = provider_text(json_object_get(body, "error"), "code");
+	const char *code = json_text(json_object_get(body, "error"), "code");
 	json_t *items = json_object_get(body, "items");
 
 	(void)ctx;
@@ -318,7 +319,7 @@ static void on_key(void *ctx, const struct http_result *r)
 	(void)ctx;
 	if (r->status != 200)
 		end_run("hq_unreachable", r->error, RETRY_S);
-	else if (contact_key_store(sender.d->data_dir, provider_text(body, "key")) < 0)
+	else if (contact_key_store(sender.d->data_dir, json_text(body, "key")) < 0)
 		end_run("disk", NULL, RETRY_S);
 	else
 		end_run(NULL, NULL, 0.);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/http/body_member.h"
+#include "common/io/json_text.h"
 #include "crm/io/providers/provider.h"
 
 #define PARAMETERS_MAX 16
@@ -99,19 +100,18 @@ static void check_wechat(struct body_scope *s, const json_t *parameters, bool is
 
 void template_check(struct body_scope *s)
 {
-	bool is_marketing = strcmp(provider_text(s->value, "class"), "marketing") == 0;
+	bool is_marketing = strcmp(json_text(s->value, "class"), "marketing") == 0;
 	const json_t *parameters = read_parameters(s);
 	struct body_scope sms = body_member(s, "sms"), mail = body_member(s, "mail");
 	struct body_scope wechat = body_member(s, "wechat");
-	const char *sms_text = provider_text(sms.value, "text");
+	const char *sms_text = json_text(sms.value, "text");
 
 	check_text(&sms, "text", sms_text, parameters, SMS_PARAMETER_MAX);
 	if (is_marketing && sms.value != NULL && !has_suffix(sms_text, OPT_OUT_TEXT))
 		body_refuse(&sms, "text", CODE_BAD_VALUE, "营销短信须以“" OPT_OUT_TEXT "”结尾",
 			    "must end with " OPT_OUT_TEXT " in marketing");
-	check_text(&mail, "subject", provider_text(mail.value, "subject"), parameters,
-		   PARAMETER_MAX);
-	check_text(&mail, "text", provider_text(mail.value, "text"), parameters, PARAMETER_MAX);
+	check_text(&mail, "subject", json_text(mail.value, "subject"), parameters, PARAMETER_MAX);
+	check_text(&mail, "text", json_text(mail.value, "text"), parameters, PARAMETER_MAX);
 	if (wechat.value != NULL)
 		check_wechat(&wechat, parameters, is_marketing);
 	else if (sms.value == NULL && mail.value == NULL)

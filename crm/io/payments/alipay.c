@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/payments/gateway.h"
 
@@ -66,7 +67,7 @@ json_t *alipay_open_response(const struct gateway *g, const struct gateway_messa
 		sent = decoded != NULL ? recode(start, (size_t)end.position, "UTF-8", GBK) :
 					 strndup(start, (size_t)end.position);
 	*ret_is_signed = sent != NULL && signature_is_valid(g->their_key, sent, strlen(sent),
-							    provider_text(whole, "sign"));
+							    json_text(whole, "sign"));
 	free(sent);
 	free(decoded);
 	json_decref(whole);
@@ -96,8 +97,7 @@ static bool add_field(json_t *fields, char *name)
 /* Turn the fields' bytes into UTF-8. False: they are not in the charset that they name. */
 static bool decode_fields(json_t *fields)
 {
-	const char *from = strncasecmp(provider_text(fields, "charset"), "GB", 2) == 0 ? GBK :
-											 "UTF-8";
+	const char *from = strncasecmp(json_text(fields, "charset"), "GB", 2) == 0 ? GBK : "UTF-8";
 	bool is_valid = true;
 	const char *name;
 	json_t *value;
@@ -121,7 +121,7 @@ json_t *alipay_open_callback(const struct gateway *g, const struct gateway_messa
 
 	while (is_valid && rest != NULL)
 		is_valid = add_field(fields, strsep(&rest, "&"));
-	signature = provider_format("%s", provider_text(fields, "sign"));
+	signature = provider_format("%s", json_text(fields, "sign"));
 	(void)json_object_del(fields, "sign");
 	(void)json_object_del(fields, "sign_type");
 	text = gateway_join(fields, false);
@@ -212,10 +212,10 @@ static struct gateway_result read_success(enum gateway_call call, const struct g
 		return gateway_result(gateway_has(trade, "trade_status", "TRADE_CLOSED") ?
 					      GATEWAY_REFUSED :
 					      GATEWAY_OPEN,
-				      provider_text(trade, "trade_status"));
-	if (gateway_read_yuan(provider_text(trade, "total_amount")) != o->amount)
+				      json_text(trade, "trade_status"));
+	if (gateway_read_yuan(json_text(trade, "total_amount")) != o->amount)
 		return gateway_result(GATEWAY_FAILED, "other_amount");
-	return gateway_result(GATEWAY_DONE, provider_text(trade, "trade_no"));
+	return gateway_result(GATEWAY_DONE, json_text(trade, "trade_no"));
 }
 
 /* An order exists only once the payer has opened it. Its `time_expire` keeps them from doing that later. */
@@ -226,8 +226,7 @@ static struct gateway_result read_response(const struct gateway *g, enum gateway
 	bool is_signed;
 	json_t *content = alipay_open_response(g, m, &is_signed);
 	bool is_missing = gateway_has(content, "sub_code", "ACQ.TRADE_NOT_EXIST");
-	struct gateway_result r =
-		gateway_result(GATEWAY_FAILED, provider_text(content, "sub_code"));
+	struct gateway_result r = gateway_result(GATEWAY_FAILED, json_text(content, "sub_code"));
 
 	if (gateway_has(content, "code", "10000"))
 		r = is_signed ? read_success(call, o, content) :
@@ -265,23 +264,23 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 	json_t *fields = alipay_open_callback(g, m);
 	char oldest[32];
 	char *attachment =
-		xcheck(curl_easy_unescape(NULL, provider_text(fields, "passback_params"), 0, NULL));
+		xcheck(curl_easy_unescape(NULL, json_text(fields, "passback_params"), 0, NULL));
 	const char *why;
 
 	if (fields == NULL)
 		why = "bad_signature";
-	else if (strcmp(provider_text(fields, "notify_time"),
+	else if (strcmp(json_text(fields, "notify_time"),
 			gateway_format_time(m->now_s - FRESH_S, false, oldest)) < 0)
 		why = "stale";
 	else if (!gateway_has(fields, "app_id", g->app_id) ||
 		 (!is_about_agreement(fields) && !gateway_has(fields, "seller_id", g->merchant)))
 		why = "other_merchant";
 	else if (is_about_agreement(fields))
-		why = gateway_fill_agreement_notice(provider_text(fields, "external_agreement_no"),
+		why = gateway_fill_agreement_notice(json_text(fields, "external_agreement_no"),
 						    ret);
 	else
-		why = gateway_fill_notice(provider_text(fields, "out_trade_no"), attachment,
-					  gateway_read_yuan(provider_text(fields, "total_amount")),
+		why = gateway_fill_notice(json_text(fields, "out_trade_no"), attachment,
+					  gateway_read_yuan(json_text(fields, "total_amount")),
 					  is_paid(fields), ret);
 	curl_free(attachment);
 	json_decref(fields);

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/payments/gateway.h"
 
 #define DAY_S 86400
@@ -100,7 +101,7 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 static struct gateway_result read_query(const struct gateway_order *o, const json_t *trade)
 {
 	static const char *const paid[] = { "TRADE_SUCCESS", "TRADE_FINISHED", NULL };
-	const char *state = provider_text(trade, "trade_status");
+	const char *state = json_text(trade, "trade_status");
 	bool is_closed = strcmp(state, "TRADE_CLOSED") == 0;
 	bool is_refunded = is_closed && !gateway_has(trade, "send_pay_date", "");
 
@@ -108,16 +109,16 @@ static struct gateway_result read_query(const struct gateway_order *o, const jso
 		return gateway_result(GATEWAY_FAILED, "other_order");
 	if (!is_refunded && !gateway_is_among(state, paid))
 		return gateway_result(is_closed ? GATEWAY_REFUSED : GATEWAY_OPEN, state);
-	if (gateway_read_yuan(provider_text(trade, "total_amount")) != o->amount)
+	if (gateway_read_yuan(json_text(trade, "total_amount")) != o->amount)
 		return gateway_result(GATEWAY_FAILED, "other_amount");
-	return gateway_result(GATEWAY_DONE, provider_text(trade, "trade_no"));
+	return gateway_result(GATEWAY_DONE, json_text(trade, "trade_no"));
 }
 
 /* The status TEMP means that the agreement has not been in force yet. */
 static struct gateway_result read_check(const struct gateway_agreement *a, const json_t *content)
 {
 	static const char *const ended[] = { "STOP", "UNSIGN", NULL };
-	const char *status = provider_text(content, "status");
+	const char *status = json_text(content, "status");
 	struct gateway_result r;
 
 	if (!gateway_has(content, "external_agreement_no", a->code))
@@ -127,8 +128,8 @@ static struct gateway_result read_check(const struct gateway_agreement *a, const
 	if (strcmp(status, "NORMAL") != 0)
 		return gateway_result(
 			strcmp(status, "TEMP") == 0 ? GATEWAY_UNKNOWN : GATEWAY_FAILED, status);
-	r = gateway_result(GATEWAY_DONE, provider_text(content, "agreement_no"));
-	r.next_day = read_date(provider_text(content, "next_deduct_time"));
+	r = gateway_result(GATEWAY_DONE, json_text(content, "agreement_no"));
+	r.next_day = read_date(json_text(content, "next_deduct_time"));
 	return r;
 }
 
@@ -156,9 +157,9 @@ static struct gateway_result read_content(enum gateway_call call, const struct g
 {
 	if (call == GATEWAY_CHARGE &&
 	    (gateway_has(content, "code", "10000") || gateway_has(content, "code", "10003")))
-		return gateway_result(GATEWAY_OPEN, provider_text(content, "code"));
+		return gateway_result(GATEWAY_OPEN, json_text(content, "code"));
 	if (!gateway_has(content, "code", "10000"))
-		return read_error(call, o, provider_text(content, "sub_code"));
+		return read_error(call, o, json_text(content, "sub_code"));
 	if (call == GATEWAY_QUERY)
 		return read_query(o, content);
 	return call == GATEWAY_CHECK ? read_check(o->agreement, content) :

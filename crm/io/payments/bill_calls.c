@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
+
 struct provider_request bill_calls_ask(const struct gateway *g, const char *day,
 				       const struct gateway_stamp *s)
 {
@@ -68,20 +70,18 @@ struct gateway_result bill_calls_read(const struct gateway *g, const struct gate
 		if (gateway_has(body, "bill_file_code", "EMPTY_DATA_WITH_BILL_FILE"))
 			r = read_error("NO_BILL_DATA");
 		else if (gateway_has(body, "code", "10000"))
-			r = read_link(is_signed, provider_text(body, "bill_download_url"), NULL,
-				      ret);
+			r = read_link(is_signed, json_text(body, "bill_download_url"), NULL, ret);
 		else
-			r = read_error(provider_text(body, "sub_code"));
+			r = read_error(json_text(body, "sub_code"));
 		if (r.outcome == GATEWAY_UNKNOWN && !is_signed)
 			r = gateway_result(GATEWAY_FAILED, "bad_signature");
 	} else {
 		body = json_loadb(m->body, m->len, 0, NULL);
 		if (m->status == 200)
-			r = read_link(wechat_pay_is_signed(g, m),
-				      provider_text(body, "download_url"),
-				      provider_text(body, "hash_value"), ret);
+			r = read_link(wechat_pay_is_signed(g, m), json_text(body, "download_url"),
+				      json_text(body, "hash_value"), ret);
 		else
-			r = read_error(provider_text(body, "code"));
+			r = read_error(json_text(body, "code"));
 	}
 	json_decref(body);
 	gateway_explain(g, m, &r);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "common/io/utf8.h"
 #include "common/io/xalloc.h"
 
@@ -53,7 +54,7 @@ char *gateway_join(json_t *fields, bool is_encoded)
 	}
 	qsort(names, n, sizeof(names[0]), compare);
 	for (size_t i = 0; i < n; i++) {
-		const char *plain = provider_text(fields, names[i]);
+		const char *plain = json_text(fields, names[i]);
 		char *encoded = xcheck(curl_easy_escape(NULL, plain, 0)), *before = text;
 
 		text = provider_format("%s%s%s=%s", before, i > 0 ? "&" : "", names[i],
@@ -120,7 +121,7 @@ void gateway_explain(const struct gateway *g, const struct gateway_message *m,
 		body = wechat_v2_is_xml(m) ? wechat_v2_parse(m) :
 					     json_loadb(m->body, m->len, 0, NULL);
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && text[0] == '\0'; i++)
-		text = provider_text(body, names[i]);
+		text = json_text(body, names[i]);
 	len = utf8_cut(text, strnlen(text, sizeof(result->message) - 1));
 	memcpy(result->message, text, len);
 	result->message[len] = '\0';
@@ -150,7 +151,7 @@ const char *gateway_outcome_name(enum gateway_outcome outcome)
 
 bool gateway_has(const json_t *object, const char *field, const char *value)
 {
-	return strcmp(provider_text(object, field), value) == 0;
+	return strcmp(json_text(object, field), value) == 0;
 }
 
 static bool copy_printable(const char *text, char *ret, size_t cap)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/doctor/daemons.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/words.h"
 #include "common/io/xalloc.h"
@@ -55,7 +56,7 @@ static struct gateway_result judge_wechat(const struct gateway *g, struct gatewa
 	json_t *body = json_loadb(m.body, m.len, 0, NULL);
 	bool is_refused = m.status == 400 || m.status == 401 || m.status == 403;
 	struct gateway_result r = gateway_result(is_refused ? GATEWAY_REFUSED : GATEWAY_FAILED,
-						 provider_text(body, "code"));
+						 json_text(body, "code"));
 
 	json_decref(body);
 	if (strcmp(r.text, "ORDER_NOT_EXIST") != 0 && strcmp(r.text, "ORDERNOTEXIST") != 0)
@@ -69,10 +70,10 @@ static struct gateway_result judge_alipay(const struct gateway *g, const struct 
 	static const char *const refusals[] = { "20001", "40001", "40002", "40003", "40006", NULL };
 	bool is_signed;
 	json_t *content = alipay_open_response(g, m, &is_signed);
-	bool is_refused = gateway_is_among(provider_text(content, "code"), refusals) ||
+	bool is_refused = gateway_is_among(json_text(content, "code"), refusals) ||
 			  gateway_has(content, "sub_code", "ACQ.ACCESS_FORBIDDEN");
 	struct gateway_result r = gateway_result(is_refused ? GATEWAY_REFUSED : GATEWAY_FAILED,
-						 provider_text(content, "sub_code"));
+						 json_text(content, "sub_code"));
 
 	json_decref(content);
 	if (strcmp(r.text, "ACQ.TRADE_NOT_EXIST") != 0)

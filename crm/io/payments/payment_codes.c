@@ -1,6 +1,7 @@
 /* The calls about a store payment at both gateways: charge, query and reverse; see gateway.h. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/payments/gateway.h"
 
 /* The beginnings of the error codes that say nothing against the merchant. A NULL word: a query must show more. */
@@ -110,7 +111,7 @@ static struct gateway_result read_transaction(const struct gateway *g,
 					      const struct gateway_order *o, const json_t *t)
 {
 	static const char *const ended[] = { "CLOSED", "REVOKED", NULL };
-	const char *state = provider_text(t, "trade_state");
+	const char *state = json_text(t, "trade_state");
 	const json_t *total = json_object_get(json_object_get(t, "amount"), "total");
 	bool has_refunds = strcmp(state, "REFUND") == 0;
 
@@ -118,7 +119,7 @@ static struct gateway_result read_transaction(const struct gateway *g,
 	    !gateway_has(t, "out_trade_no", o->number))
 		return gateway_result(GATEWAY_FAILED, "other_merchant");
 	if (strcmp(state, "SUCCESS") == 0 || has_refunds)
-		return read_paid(o, json_integer_value(total), provider_text(t, "transaction_id"),
+		return read_paid(o, json_integer_value(total), json_text(t, "transaction_id"),
 				 has_refunds);
 	return gateway_result(gateway_is_among(state, ended) ? GATEWAY_REFUSED : GATEWAY_OPEN,
 			      state);
@@ -134,7 +135,7 @@ static struct gateway_result read_wechat(const struct gateway *g, enum gateway_c
 	if (m->status == 202)
 		r = gateway_result(GATEWAY_OPEN, "USERPAYING");
 	else if (m->status / 100 != 2)
-		r = read_error(call, provider_text(body, "code"));
+		r = read_error(call, json_text(body, "code"));
 	else if (!wechat_pay_is_signed(g, m))
 		r = gateway_result(GATEWAY_FAILED, wechat_pay_why_unsigned(m));
 	else if (call == GATEWAY_REVERSE)
@@ -172,7 +173,7 @@ static struct gateway_result read_trade(enum gateway_call call, const struct gat
 					const json_t *t)
 {
 	static const char *const paid[] = { "TRADE_SUCCESS", "TRADE_FINISHED", NULL };
-	const char *status = provider_text(t, "trade_status");
+	const char *status = json_text(t, "trade_status");
 	bool is_closed = strcmp(status, "TRADE_CLOSED") == 0;
 
 	if (!gateway_has(t, "out_trade_no", o->number))
@@ -182,8 +183,8 @@ static struct gateway_result read_trade(enum gateway_call call, const struct gat
 							   gateway_result(GATEWAY_OPEN, "retry");
 	if ((call == GATEWAY_PAY && status[0] == '\0') || gateway_is_among(status, paid) ||
 	    (is_closed && !gateway_has(t, "send_pay_date", "")))
-		return read_paid(o, gateway_read_yuan(provider_text(t, "total_amount")),
-				 provider_text(t, "trade_no"), is_closed);
+		return read_paid(o, gateway_read_yuan(json_text(t, "total_amount")),
+				 json_text(t, "trade_no"), is_closed);
 	return gateway_result(is_closed ? GATEWAY_REFUSED : GATEWAY_OPEN, status);
 }
 
@@ -193,13 +194,13 @@ static struct gateway_result read_alipay(const struct gateway *g, enum gateway_c
 {
 	bool is_signed;
 	json_t *content = alipay_open_response(g, m, &is_signed);
-	const char *code = provider_text(content, "code");
+	const char *code = json_text(content, "code");
 	struct gateway_result r;
 
 	if (strcmp(code, "10003") == 0 || strcmp(code, "20000") == 0)
 		r = read_error(call, code);
 	else if (strcmp(code, "10000") != 0)
-		r = read_error(call, provider_text(content, "sub_code"));
+		r = read_error(call, json_text(content, "sub_code"));
 	else if (!is_signed)
 		r = gateway_result(GATEWAY_FAILED, "bad_signature");
 	else

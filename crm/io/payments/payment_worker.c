@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
@@ -58,7 +59,7 @@ bool payment_is_number(const char *text)
 
 static const char *text_of(const struct job *j, const char *field)
 {
-	return provider_text(j->row, field);
+	return json_text(j->row, field);
 }
 
 static json_int_t number_of(const struct job *j, const char *field)
@@ -187,7 +188,7 @@ static bool is_by_gateway(const struct job *j)
 static void on_store_answer(void *ctx, const struct http_result *r)
 {
 	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
-	const char *code = provider_text(json_object_get(answer, "error"), "code");
+	const char *code = json_text(json_object_get(answer, "error"), "code");
 	struct job *j = ctx;
 	char paid_out[24];
 
@@ -200,7 +201,7 @@ static void on_store_answer(void *ctx, const struct http_result *r)
 		 is_by_gateway(j) ? json_integer_value(json_object_get(answer, "amount")) : 0);
 	if (answer != NULL && r->status / 100 == 2)
 		end_step(j, GATEWAY_DONE,
-			 is_step(j, "refund") ? paid_out : provider_text(answer, "txn"));
+			 is_step(j, "refund") ? paid_out : json_text(answer, "txn"));
 	else if (code[0] == '\0')
 		end_step(j, GATEWAY_FAILED, "online_unreachable");
 	else

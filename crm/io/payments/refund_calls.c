@@ -1,6 +1,7 @@
 /* The calls that request and query a refund, at both gateways; see gateway.h. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/payments/gateway.h"
 
 #define WECHAT_PATH "/v3/refund/domestic/refunds"
@@ -54,7 +55,7 @@ static struct provider_request build_wechat(const struct gateway *g, enum gatewa
 
 static struct gateway_result read_wechat_refund(const struct gateway_order *o, const json_t *refund)
 {
-	const char *status = provider_text(refund, "status");
+	const char *status = json_text(refund, "status");
 	const json_t *amount = json_object_get(json_object_get(refund, "amount"), "refund");
 
 	if (!gateway_has(refund, "out_refund_no", o->refund_number) ||
@@ -78,7 +79,7 @@ static struct gateway_result read_wechat(const struct gateway *g, enum gateway_c
 	struct gateway_result r = gateway_result(GATEWAY_FAILED, wechat_pay_why_unsigned(m));
 
 	if (m->status / 100 != 2)
-		r = read_error(call, provider_text(body, "code"));
+		r = read_error(call, json_text(body, "code"));
 	else if (wechat_pay_is_signed(g, m))
 		r = read_wechat_refund(o, body);
 	json_decref(body);
@@ -107,24 +108,24 @@ static struct provider_request build_alipay(const struct gateway *g, enum gatewa
 static struct gateway_result read_alipay_refund(enum gateway_call call,
 						const struct gateway_order *o, const json_t *refund)
 {
-	if (call == GATEWAY_QUERY_REFUND && provider_text(refund, "refund_status")[0] == '\0')
+	if (call == GATEWAY_QUERY_REFUND && json_text(refund, "refund_status")[0] == '\0')
 		return gateway_result(GATEWAY_UNKNOWN, "no_refund");
 	if (!gateway_has(refund, "out_trade_no", o->number))
 		return gateway_result(GATEWAY_FAILED, "other_refund");
 	if (call == GATEWAY_REFUND) {
-		if (gateway_read_yuan(provider_text(refund, "refund_fee")) < o->refund_amount ||
+		if (gateway_read_yuan(json_text(refund, "refund_fee")) < o->refund_amount ||
 		    !gateway_has(refund, "fund_change", "Y"))
 			return gateway_result(GATEWAY_FAILED, "no_fund_change");
 		return gateway_result(GATEWAY_DONE, "10000");
 	}
 	if (!gateway_has(refund, "out_request_no", o->refund_number))
 		return gateway_result(GATEWAY_FAILED, "other_refund");
-	if (gateway_read_yuan(provider_text(refund, "refund_amount")) != o->refund_amount)
+	if (gateway_read_yuan(json_text(refund, "refund_amount")) != o->refund_amount)
 		return gateway_result(GATEWAY_FAILED, "other_amount");
 	return gateway_result(gateway_has(refund, "refund_status", "REFUND_SUCCESS") ?
 				      GATEWAY_DONE :
 				      GATEWAY_FAILED,
-			      provider_text(refund, "refund_status"));
+			      json_text(refund, "refund_status"));
 }
 
 static struct gateway_result read_alipay(const struct gateway *g, enum gateway_call call,
@@ -136,7 +137,7 @@ static struct gateway_result read_alipay(const struct gateway *g, enum gateway_c
 	struct gateway_result r = gateway_result(GATEWAY_FAILED, "bad_signature");
 
 	if (!gateway_has(content, "code", "10000"))
-		r = read_error(call, provider_text(content, "sub_code"));
+		r = read_error(call, json_text(content, "sub_code"));
 	else if (is_signed)
 		r = read_alipay_refund(call, o, content);
 	json_decref(content);

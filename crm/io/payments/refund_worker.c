@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
@@ -55,7 +56,7 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 	if ((outcome == GATEWAY_FAILED || outcome == GATEWAY_REFUSED) &&
 	    !gateway_has(j->row, "reason", value))
 		log_event(LOG_LEVEL_WARNING, "refund_step_failed", "payment=%s step=%s why=%s",
-			  provider_text(j->row, "payment"), provider_text(j->row, "step"),
+			  json_text(j->row, "payment"), json_text(j->row, "step"),
 			  log_quote(&v, value));
 	db_query(j->d->db, "SELECT crm.end_refund_step($1, $2, $3, $4)", 4,
 		 (const char *const[]){ seen, gateway_outcome_name(outcome), value, j->began_at },
@@ -71,9 +72,9 @@ static enum gateway_call call_of(const struct job *j)
 static struct gateway_order order_of(const struct job *j)
 {
 	return (struct gateway_order){
-		.number = provider_text(j->row, "payment"),
+		.number = json_text(j->row, "payment"),
 		.amount = json_integer_value(json_object_get(j->row, "total")),
-		.refund_number = provider_text(j->row, "number"),
+		.refund_number = json_text(j->row, "number"),
 		.refund_amount = json_integer_value(json_object_get(j->row, "amount")),
 	};
 }
@@ -104,7 +105,7 @@ static void begin_step(struct job *j)
 	struct gateway_order order = order_of(j);
 
 	(void)crm_now(j->began_at);
-	j->gateway = gateway_client_of(j->d, provider_text(j->row, "gateway"),
+	j->gateway = gateway_client_of(j->d, json_text(j->row, "gateway"),
 				       json_string_value(json_object_get(j->row, "merchant")));
 	if (gateway_has(j->row, "step", "end"))
 		note_end(j);

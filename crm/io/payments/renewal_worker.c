@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "crm/core/renewal.h"
 #include "crm/io/clock.h"
@@ -42,11 +43,10 @@ static json_t *decide(const struct crmd *d, const json_t *row, int64_t now_s)
 	struct renewal_decision x = renewal_decide(
 		&r, (int32_t)config_int(d->config, "crm", "renewal_notice_days"), now_s);
 
-	return json_pack("{s:s, s:I, s:i, s:s, s:s?, s:I, s:i, s:I}", "id",
-			 provider_text(row, "id"), "version", field_of(row, "version"),
-			 "paid_until", r.paid_until, "action", actions[x.action], "reason",
-			 x.reason, "amount", (json_int_t)x.amount, "day", x.day, "wake_s",
-			 (json_int_t)x.wake_s);
+	return json_pack("{s:s, s:I, s:i, s:s, s:s?, s:I, s:i, s:I}", "id", json_text(row, "id"),
+			 "version", field_of(row, "version"), "paid_until", r.paid_until, "action",
+			 actions[x.action], "reason", x.reason, "amount", (json_int_t)x.amount,
+			 "day", x.day, "wake_s", (json_int_t)x.wake_s);
 }
 
 static void fail(const char *message)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
 #include "crm/io/clock.h"
@@ -120,7 +121,7 @@ static void commit(struct job *j, const struct gateway_result *r)
 
 	if (r->outcome == GATEWAY_FAILED && !gateway_has(j->row, "reason", r->text))
 		log_event(LOG_LEVEL_WARNING, "payment_step_failed", "payment=%s step=%s why=%s",
-			  provider_text(j->row, "number"), call,
+			  json_text(j->row, "number"), call,
 			  log_quote(&(struct log_value){ 0 }, r->text));
 	db_query(j->d->stores, "SELECT crm.end_store_payment_call($1, $2, $3, $4, $5, $6, $7)", 7,
 		 (const char *const[]){ seen, call, outcome, r->text, payment_code_refusal(r->text),
@@ -133,9 +134,9 @@ static void commit(struct job *j, const struct gateway_result *r)
 static struct gateway_order order_of(const struct job *j)
 {
 	return (struct gateway_order){
-		.number = provider_text(j->row, "number"),
+		.number = json_text(j->row, "number"),
 		.amount = json_integer_value(json_object_get(j->row, "amount")),
-		.store = provider_text(j->row, "store"),
+		.store = json_text(j->row, "store"),
 	};
 }
 
@@ -193,8 +194,7 @@ static void on_gateway_answer(void *ctx, const struct http_result *r)
 
 static const struct gateway *gateway_of(const struct crmd *d, const json_t *payment)
 {
-	return gateway_client_of(d, provider_text(payment, "gateway"),
-				 provider_text(payment, "merchant"));
+	return gateway_client_of(d, json_text(payment, "gateway"), json_text(payment, "merchant"));
 }
 
 static void send_call(struct job *j)
@@ -300,9 +300,9 @@ static bool can_begin(const json_t *row)
 	int n = 0;
 
 	for (const struct job *j = jobs; j != NULL; j = j->next) {
-		if (gateway_has(j->row, "number", provider_text(row, "number")))
+		if (gateway_has(j->row, "number", json_text(row, "number")))
 			return false;
-		n += j->reply == NULL && gateway_has(j->row, "peer", provider_text(row, "peer"));
+		n += j->reply == NULL && gateway_has(j->row, "peer", json_text(row, "peer"));
 	}
 	return n < JOBS_PER_PEER;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/payments/gateway.h"
 
 #define DIGITS "0123456789"
@@ -130,7 +131,7 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 /* The order's amount in fen, with what a coupon has paid; 0 if the field is missing, -1 if it is no number. */
 static int64_t total_of(const json_t *fields)
 {
-	const char *text = provider_text(fields, "total_fee");
+	const char *text = json_text(fields, "total_fee");
 
 	return strlen(text) <= 12 && text[strspn(text, DIGITS)] == '\0' ? strtoll(text, NULL, 10) :
 									  -1;
@@ -140,7 +141,7 @@ static struct gateway_result read_query(const struct gateway_order *o, const jso
 {
 	static const char *const paid[] = { "SUCCESS", "REFUND", NULL };
 	static const char *const failed[] = { "PAYERROR", "PAY_FAIL", "CLOSED", NULL };
-	const char *state = provider_text(fields, "trade_state");
+	const char *state = json_text(fields, "trade_state");
 
 	if (!gateway_has(fields, "out_trade_no", o->number))
 		return gateway_result(GATEWAY_FAILED, "other_order");
@@ -149,7 +150,7 @@ static struct gateway_result read_query(const struct gateway_order *o, const jso
 			gateway_is_among(state, failed) ? GATEWAY_REFUSED : GATEWAY_OPEN, state);
 	if (total_of(fields) != o->amount)
 		return gateway_result(GATEWAY_FAILED, "other_amount");
-	return gateway_result(GATEWAY_DONE, provider_text(fields, "transaction_id"));
+	return gateway_result(GATEWAY_DONE, json_text(fields, "transaction_id"));
 }
 
 /* The state 9 means that the member is still signing. */
@@ -158,7 +159,7 @@ static struct gateway_result read_check(const struct gateway_agreement *a, const
 	if (!gateway_has(fields, "contract_code", a->code))
 		return gateway_result(GATEWAY_FAILED, "other_agreement");
 	if (gateway_has(fields, "contract_state", "0"))
-		return gateway_result(GATEWAY_DONE, provider_text(fields, "contract_id"));
+		return gateway_result(GATEWAY_DONE, json_text(fields, "contract_id"));
 	if (gateway_has(fields, "contract_state", "1"))
 		return gateway_result(GATEWAY_REFUSED, "TERMINATED");
 	return gateway_has(fields, "contract_state", "9") ?
@@ -190,7 +191,7 @@ static struct gateway_result read_error(enum gateway_call call, const struct gat
 /* WeChat Pay does not sign this answer. The member will follow the link, so it must lead to a web page. */
 static struct gateway_result read_signing(const struct gateway *g, const json_t *fields)
 {
-	const char *url = provider_text(fields, "redirect_url");
+	const char *url = json_text(fields, "redirect_url");
 
 	if (strncmp(url, "https://", 8) == 0 || strncmp(url, g->url, strlen(g->url)) == 0)
 		return gateway_result(GATEWAY_DONE, url);
@@ -209,7 +210,7 @@ static struct gateway_result read_fields(const struct gateway *g, enum gateway_c
 	if (!wechat_v2_is_signed(g, fields))
 		return gateway_result(GATEWAY_FAILED, "bad_signature");
 	if (!gateway_has(fields, "result_code", "SUCCESS"))
-		return read_error(call, o, provider_text(fields, "err_code"));
+		return read_error(call, o, json_text(fields, "err_code"));
 	if (!gateway_has(fields, "mch_id", g->merchant))
 		return gateway_result(GATEWAY_FAILED, "other_merchant");
 	if (call == GATEWAY_QUERY)
@@ -222,7 +223,7 @@ static struct gateway_result read_fields(const struct gateway *g, enum gateway_c
 static struct gateway_result read_announcement(const struct gateway *g,
 					       const struct gateway_message *m, const json_t *body)
 {
-	const char *code = provider_text(body, "code");
+	const char *code = json_text(body, "code");
 
 	if (m->status / 100 == 2)
 		return wechat_pay_is_signed(g, m) ? gateway_result(GATEWAY_DONE, "SUCCESS") :
@@ -261,10 +262,9 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 		why = "other_merchant";
 	else if (gateway_has(fields, "change_type", "ADD") ||
 		 gateway_has(fields, "change_type", "DELETE"))
-		why = gateway_fill_agreement_notice(provider_text(fields, "contract_code"), ret);
+		why = gateway_fill_agreement_notice(json_text(fields, "contract_code"), ret);
 	else if (!gateway_has(fields, "out_trade_no", ""))
-		why = gateway_fill_notice(provider_text(fields, "out_trade_no"), "",
-					  total_of(fields),
+		why = gateway_fill_notice(json_text(fields, "out_trade_no"), "", total_of(fields),
 					  gateway_has(fields, "trade_state", "SUCCESS"), ret);
 	json_decref(fields);
 	return why;

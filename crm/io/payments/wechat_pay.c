@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/payments/gateway.h"
 
 #define FRESH_S 300
@@ -144,7 +145,7 @@ static int64_t total_of(const json_t *transaction)
 static struct gateway_result read_query(const struct gateway *g, const struct gateway_order *o,
 					const json_t *t)
 {
-	const char *state = provider_text(t, "trade_state");
+	const char *state = json_text(t, "trade_state");
 
 	if (!gateway_has(t, "mchid", g->merchant) || !gateway_has(t, "out_trade_no", o->number))
 		return gateway_result(GATEWAY_FAILED, "other_merchant");
@@ -153,7 +154,7 @@ static struct gateway_result read_query(const struct gateway *g, const struct ga
 				      state);
 	if (total_of(t) != o->amount)
 		return gateway_result(GATEWAY_FAILED, "other_amount");
-	return gateway_result(GATEWAY_DONE, provider_text(t, "transaction_id"));
+	return gateway_result(GATEWAY_DONE, json_text(t, "transaction_id"));
 }
 
 static struct gateway_result read_success(const struct gateway *g, enum gateway_call call,
@@ -161,9 +162,9 @@ static struct gateway_result read_success(const struct gateway *g, enum gateway_
 {
 	if (call == GATEWAY_CREATE)
 		return gateway_result(GATEWAY_DONE,
-				      provider_text(body, json_object_get(body, "h5_url") != NULL ?
-								  "h5_url" :
-								  "prepay_id"));
+				      json_text(body, json_object_get(body, "h5_url") != NULL ?
+							      "h5_url" :
+							      "prepay_id"));
 	if (call == GATEWAY_QUERY)
 		return read_query(g, o, body);
 	return gateway_result(GATEWAY_DONE, "CLOSED");
@@ -177,7 +178,7 @@ static struct gateway_result read_response(const struct gateway *g, enum gateway
 	json_t *body = json_loadb(m->body, m->len, 0, NULL);
 	bool is_missing = gateway_has(body, "code", "ORDER_NOT_EXIST") ||
 			  gateway_has(body, "code", "ORDERNOTEXIST");
-	struct gateway_result r = gateway_result(GATEWAY_FAILED, provider_text(body, "code"));
+	struct gateway_result r = gateway_result(GATEWAY_FAILED, json_text(body, "code"));
 
 	if (m->status / 100 == 2)
 		r = wechat_pay_is_signed(g, m) ?
@@ -216,18 +217,18 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 		return is_fresh(m) ? "bad_signature" : "stale";
 	body = json_loadb(m->body, m->len, 0, NULL);
 	resource = json_object_get(body, "resource");
-	plain = signature_decrypt(g->api_key, provider_text(resource, "nonce"),
-				  provider_text(resource, "associated_data"),
-				  provider_text(resource, "ciphertext"));
+	plain = signature_decrypt(g->api_key, json_text(resource, "nonce"),
+				  json_text(resource, "associated_data"),
+				  json_text(resource, "ciphertext"));
 	t = plain != NULL ? json_loads(plain, 0, NULL) : NULL;
 	if (t == NULL)
 		why = "malformed";
 	else if (!gateway_has(t, "mchid", g->merchant))
 		why = "other_merchant";
 	else
-		why = gateway_fill_notice(provider_text(t, "out_trade_no"),
-					  provider_text(t, "attach"), total_of(t),
-					  gateway_has(t, "trade_state", "SUCCESS"), ret);
+		why = gateway_fill_notice(json_text(t, "out_trade_no"), json_text(t, "attach"),
+					  total_of(t), gateway_has(t, "trade_state", "SUCCESS"),
+					  ret);
 	json_decref(t);
 	free(plain);
 	json_decref(body);

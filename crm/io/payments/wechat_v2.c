@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/payments/gateway.h"
 
@@ -41,7 +42,7 @@ void wechat_v2_sign(const char *key, json_t *fields, bool is_hmac, char ret[SHA2
 /* A callback does not always name its algorithm, but the signature's length does. */
 bool wechat_v2_is_signed(const struct gateway *g, json_t *fields)
 {
-	const char *given = provider_text(fields, "sign");
+	const char *given = json_text(fields, "sign");
 	char expected[SHA256_HEX_BYTES];
 
 	if (g->v2_key[0] == '\0' || fields == NULL)

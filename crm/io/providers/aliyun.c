@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/providers/provider.h"
 
@@ -56,7 +57,7 @@ static char *encode(const char *text)
 struct provider_request aliyun_build(const struct provider *p, const struct message *m)
 {
 	char name[PARAMETER_NAME_BYTES], *values, *query, *encoded[3];
-	const char *text = provider_text(m->form, "text");
+	const char *text = json_text(m->form, "text");
 	json_t *used = json_object();
 	struct provider_request r;
 
@@ -64,7 +65,7 @@ struct provider_request aliyun_build(const struct provider *p, const struct mess
 		json_object_set(used, name, json_object_get(m->values, name));
 	values = provider_dump(used);
 	encoded[0] = encode(p->sign_name);
-	encoded[1] = encode(provider_text(m->form, "template"));
+	encoded[1] = encode(json_text(m->form, "template"));
 	encoded[2] = encode(values);
 	query = provider_format(
 		"OutId=%s&PhoneNumbers=%s&SignName=%s&TemplateCode=%s&TemplateParam=%s",
@@ -105,6 +106,5 @@ struct provider_response aliyun_classify(const json_t *body)
 		{ NULL, OUTCOME_UNKNOWN }, /* such as isp.SYSTEM_ERROR and InternalError */
 	};
 
-	return provider_classify(provider_text(body, "Code"), provider_text(body, "Message"),
-				 codes);
+	return provider_classify(json_text(body, "Code"), json_text(body, "Message"), codes);
 }

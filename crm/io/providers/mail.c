@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/providers/provider.h"
 
@@ -37,7 +38,7 @@ static void write_pieces(FILE *f, const char *text, size_t max_bytes, const char
 /* Return the content, whose lines end with CR LF. The caller frees it. */
 static char *content_of(const struct message *m)
 {
-	char *text = text_fill(provider_text(m->form, "text"), m->values), *content;
+	char *text = text_fill(json_text(m->form, "text"), m->values), *content;
 	size_t len;
 	FILE *f = xcheck(open_memstream(&content, &len));
 
@@ -57,7 +58,7 @@ static char *content_of(const struct message *m)
 
 char *mail_build(const struct provider *p, const char *sender_name, const struct message *m)
 {
-	char *subject = text_fill(provider_text(m->form, "subject"), m->values),
+	char *subject = text_fill(json_text(m->form, "subject"), m->values),
 	     *content = content_of(m);
 	char date[40], *mail;
 	size_t len;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/utf8.h"
 #include "common/io/xalloc.h"
 
@@ -41,7 +42,7 @@ char *text_fill(const char *text, const json_t *values)
 
 	for (const char *rest; (rest = text_next_parameter(text, name)) != NULL; text = rest) {
 		fwrite(text, 1, (size_t)(rest - text) - strlen(name) - strlen("{}"), f);
-		fputs(provider_text(values, name), f);
+		fputs(json_text(values, name), f);
 	}
 	fputs(text, f);
 	if (fclose(f) != 0)
@@ -94,13 +95,6 @@ bool provider_blames_recipient(const char *code)
 			return true;
 	}
 	return false;
-}
-
-const char *provider_text(const json_t *object, const char *field)
-{
-	const char *text = json_string_value(json_object_get(object, field));
-
-	return text != NULL ? text : "";
 }
 
 char *provider_format(const char *format, ...)

@@ -126,9 +126,6 @@ struct provider_response provider_response_of(enum outcome outcome, const char *
 struct provider_response provider_classify(const char *code, const char *message,
 					   const struct provider_code *table);
 
-/* The string of an object's field, borrowed; "" if there is none. */
-const char *provider_text(const json_t *object, const char *field);
-
 /* Each returns a string that the caller frees. provider_dump() takes its argument. */
 char *provider_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
 char *provider_dump(json_t *value);

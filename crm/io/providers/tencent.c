@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/providers/provider.h"
 
 #define CONTENT_TYPE "content-type:application/json; charset=utf-8"
@@ -39,7 +40,7 @@ char *tencent_sign(const struct provider *p, const char *service, const char *bo
 /* Tencent Cloud numbers a template's parameters in the order of its text. */
 static json_t *positional_values(const struct message *m)
 {
-	const char *text = provider_text(m->form, "text");
+	const char *text = json_text(m->form, "text");
 	char name[PARAMETER_NAME_BYTES];
 	json_t *values = json_array();
 
@@ -50,11 +51,10 @@ static json_t *positional_values(const struct message *m)
 
 struct provider_request tencent_build(const struct provider *p, const struct message *m)
 {
-	char *body = provider_dump(json_pack("{s:[s+], s:s, s:s, s:s, s:o, s:s}", "PhoneNumberSet",
-					     "+86", m->to, "SmsSdkAppId", p->app_id, "SignName",
-					     p->sign_name, "TemplateId",
-					     provider_text(m->form, "template"), "TemplateParamSet",
-					     positional_values(m), "SessionContext", m->reference));
+	char *body = provider_dump(json_pack(
+		"{s:[s+], s:s, s:s, s:s, s:o, s:s}", "PhoneNumberSet", "+86", m->to, "SmsSdkAppId",
+		p->app_id, "SignName", p->sign_name, "TemplateId", json_text(m->form, "template"),
+		"TemplateParamSet", positional_values(m), "SessionContext", m->reference));
 
 	return (struct provider_request){
 		.url = provider_format("%s/", p->url),
@@ -96,11 +96,9 @@ struct provider_response tencent_classify(const json_t *body)
 	/* A response without an error may still refuse the number. */
 	if (status == NULL)
 		status = json_array_get(json_object_get(response, "SendStatusSet"), 0);
-	r = provider_classify(provider_text(status, "Code"), provider_text(status, "Message"),
-			      codes);
+	r = provider_classify(json_text(status, "Code"), json_text(status, "Message"), codes);
 	/* A delivery report has this number. It has our reference only if the account has applied for that. */
 	if (r.outcome == OUTCOME_ACCEPTED)
-		strcpy(r.code,
-		       provider_classify(provider_text(status, "SerialNo"), "", codes).code);
+		strcpy(r.code, provider_classify(json_text(status, "SerialNo"), "", codes).code);
 	return r;
 }

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/providers/provider.h"
 
 /* Takes both arguments. */
@@ -38,7 +39,7 @@ struct provider_request wechat_build(const struct provider *p, const struct mess
 				    is_subscription ? "subscribe/bizsend" : "template/send",
 				    p->token),
 		    json_pack("{s:s, s:s, s:o, s:s*}", "touser", m->to, "template_id",
-			      provider_text(m->form, "template"), "data", data, "client_msg_id",
+			      json_text(m->form, "template"), "data", data, "client_msg_id",
 			      is_subscription ? NULL : m->reference));
 }
 
@@ -62,5 +63,5 @@ struct provider_response wechat_classify(const json_t *body)
 
 	if (json_is_integer(number))
 		snprintf(code, sizeof(code), "%lld", json_integer_value(number));
-	return provider_classify(code, provider_text(body, "errmsg"), codes);
+	return provider_classify(code, json_text(body, "errmsg"), codes);
 }

@@ -3,6 +3,7 @@
 #include <regex.h>
 #include <stdio.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/providers/provider.h"
 
@@ -58,14 +59,14 @@ static bool has_field(const char *name, const struct field *x)
 static bool is_in_use(const struct settings_form *f, const struct field *x, const json_t *values)
 {
 	if (x->when == WHEN_TENCENT)
-		return strcmp(provider_text(values, "sms_provider"), "tencent") == 0;
+		return strcmp(json_text(values, "sms_provider"), "tencent") == 0;
 	return x->when == WHEN_ALWAYS ||
 	       (x->when == WHEN_SUB_MERCHANT) == (form_value(f, values, "partner") != NULL);
 }
 
 static bool is_same(const struct field *x, const json_t *a, const json_t *b)
 {
-	return strcmp(provider_text(a, x->name), provider_text(b, x->name)) == 0;
+	return strcmp(json_text(a, x->name), json_text(b, x->name)) == 0;
 }
 
 /* A copied value often has blanks around it. */
@@ -122,7 +123,7 @@ json_t *form_merge(const char *name, const json_t *present, json_t *given, struc
 			set_trimmed(values, x, form_further_number(name));
 		else if (is_in_use(f, x, values) &&
 			 (has_field(name, x) || json_object_get(present, x->name) != NULL))
-			set_trimmed(values, x, provider_text(source, x->name));
+			set_trimmed(values, x, json_text(source, x->name));
 		has_moved |= (x->flags & FIELD_ADDRESS) != 0 && !is_same(x, present, values);
 	}
 	for (const struct field *x = f->fields; x->name != NULL && ret->en == NULL; x++) {

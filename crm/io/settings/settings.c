@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "common/io/file.h"
+#include "common/io/json_text.h"
 #include "common/io/keys.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
@@ -274,8 +275,8 @@ int settings_save(struct crmd *d, const char *name, json_t *record)
 {
 	const struct settings_form *f = form_find(name);
 	const json_t *values = json_object_get(record, "values");
-	const char *verify_file = provider_text(values, "wechat_verify_file"),
-		   *verify_text = provider_text(values, "wechat_verify_text");
+	const char *verify_file = json_text(values, "wechat_verify_file"),
+		   *verify_text = json_text(values, "wechat_verify_text");
 	char err[CONFIG_ERROR_BYTES] = "the data folder cannot be written";
 	struct config *c = configure(d, name, values, err);
 	int r = c != NULL ? 0 : ERR_INVALID;

@@ -2,6 +2,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
@@ -15,7 +16,7 @@
 /* A table's cell has one line. */
 static void join_lines(json_t *answer, const char *field)
 {
-	char *text = xstrdup(answer_text(answer, field));
+	char *text = xstrdup(json_text(answer, field));
 
 	for (char *p = text; (p = strpbrk(p, "\r\n")) != NULL;)
 		*p = ' ';

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
@@ -52,9 +53,9 @@ static int crm_channels(struct ctl *ctl, const struct args *args)
 	retitle_codes(ctl, json_object_get(answer, "items"));
 	answer_retitle_all(ctl, json_object_get(answer, "items"), "state", "channel_state");
 	r = answer_finish(ctl, r, json_incref(answer));
-	if (ctl->format != FORMAT_JSON && answer_text(answer, "replies_url")[0] != '\0')
+	if (ctl->format != FORMAT_JSON && json_text(answer, "replies_url")[0] != '\0')
 		say(T("SMS replies arrive at %s", "上行短信的接收地址：%s"),
-		    answer_text(answer, "replies_url"));
+		    json_text(answer, "replies_url"));
 	json_decref(answer);
 	return r;
 }
@@ -88,8 +89,8 @@ static int crm_add_template(struct ctl *ctl, const struct args *args)
 		return EXIT_FAILED;
 	}
 	r = client_ask(ctl, TARGET_HQ, "POST", "/v1/crm/templates", template, &answer);
-	template = json_pack("{s:s, s:s}", "id", answer_text(answer, "id"), "class",
-			     answer_text(answer, "class"));
+	template = json_pack("{s:s, s:s}", "id", json_text(answer, "id"), "class",
+			     json_text(answer, "class"));
 	json_decref(answer);
 	return answer_finish(ctl, r, template);
 }
@@ -121,9 +122,9 @@ static int crm_messages(struct ctl *ctl, const struct args *args)
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	retitle_codes(ctl, json_object_get(answer, "items"));
 	r = answer_finish(ctl, r, json_incref(answer));
-	if (answer_text(answer, "next")[0] != '\0')
+	if (json_text(answer, "next")[0] != '\0')
 		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
-		    answer_text(answer, "next"));
+		    json_text(answer, "next"));
 	json_decref(answer);
 	return r;
 }
@@ -359,9 +360,9 @@ static int crm_payments(struct ctl *ctl, const struct args *args)
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	answer_retitle_all(ctl, json_object_get(answer, "items"), "package", "payment.package");
 	r = answer_finish(ctl, r, json_incref(json_object_get(answer, "items")));
-	if (answer_text(answer, "next")[0] != '\0')
+	if (json_text(answer, "next")[0] != '\0')
 		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
-		    answer_text(answer, "next"));
+		    json_text(answer, "next"));
 	json_decref(answer);
 	return r;
 }
@@ -380,18 +381,18 @@ static int crm_refund(struct ctl *ctl, const struct args *args)
 		say(T("there is no such payment; tribctl crm payments lists them",
 		      "没有这笔支付，可用 tribctl crm payments 查看"));
 		r = EXIT_FAILED;
-	} else if (r == EXIT_OK && answer_text(payment, "account")[0] == '\0') {
+	} else if (r == EXIT_OK && json_text(payment, "account")[0] == '\0') {
 		say(T("this is a store payment; refund its receipt instead",
 		      "这是门店的扫码收款，请对它的小票退款"));
 		r = EXIT_FAILED;
 	} else if (r == EXIT_OK) {
-		if (strncmp(answer_text(payment, "state"), "refund", 6) == 0)
+		if (strncmp(json_text(payment, "state"), "refund", 6) == 0)
 			say(T("this payment is already refunded, or being refunded",
 			      "这笔支付已退款或正在退款，不会重复退款"));
-		client_path("/v1/crm/accounts", answer_text(payment, "account"), "/payments",
+		client_path("/v1/crm/accounts", json_text(payment, "account"), "/payments",
 			    payments);
 		r = answer_print(ctl, TARGET_HQ, "POST",
-				 client_path(payments, answer_text(payment, "number"), "/refund",
+				 client_path(payments, json_text(payment, "number"), "/refund",
 					     path),
 				 json_pack("{s:s, s:s}", "cause", args_value(args, "cause"),
 					   "reason", args_value(args, "reason")));

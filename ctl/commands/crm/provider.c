@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
@@ -32,15 +33,15 @@ static int provider_list(struct ctl *ctl, const struct args *args)
 static json_t *field_row(const json_t *field, const json_t *item)
 {
 	const json_t *secrets = json_object_get(item, "secrets");
-	const char *name = answer_text(field, "setting"),
-		   *value = answer_text(json_object_get(item, "values"), name);
+	const char *name = json_text(field, "setting"),
+		   *value = json_text(json_object_get(item, "values"), name);
 
 	for (size_t i = 0; i < json_array_size(secrets); i++) {
 		if (json_equal(json_array_get(secrets, i), json_object_get(field, "setting")))
 			value = "********";
 	}
 	return json_pack("{s:s, s:s, s:s}", "setting", name, "setting_value", value, "hint",
-			 answer_text(json_object_get(field, "hint"), T("en", "zh")));
+			 json_text(json_object_get(field, "hint"), T("en", "zh")));
 }
 
 static int provider_show(struct ctl *ctl, const struct args *args)
@@ -58,7 +59,7 @@ static int provider_show(struct ctl *ctl, const struct args *args)
 	}
 	json_array_foreach(json_object_get(answer, "items"), i, one)
 	{
-		if (strcmp(answer_text(one, "name"), name) == 0)
+		if (strcmp(json_text(one, "name"), name) == 0)
 			found = one;
 	}
 	json_array_foreach(fields, i, one)

@@ -1,4 +1,5 @@
 /* `tribctl renewal`: members' subscriptions, and the check of their charges. */
+#include "common/io/json_text.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -61,8 +62,7 @@ static int renewal_cancel(struct ctl *ctl, const struct args *args)
 	int r = fetch(ctl, args->positions[0], &found);
 
 	if (r == EXIT_OK) {
-		client_path("/v1/crm/accounts", answer_text(found, "account"), "/renewals",
-			    renewals);
+		client_path("/v1/crm/accounts", json_text(found, "account"), "/renewals", renewals);
 		r = client_ask(ctl, TARGET_HQ, "POST",
 			       client_path(renewals, args->positions[0], "/cancel", path),
 			       json_object(), &answer);

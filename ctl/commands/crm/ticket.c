@@ -1,4 +1,5 @@
 /* `tribctl ticket`: members' feedback and complaints, and their answers to surveys. */
+#include "common/io/json_text.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
@@ -29,7 +30,7 @@ static int ticket_list(struct ctl *ctl, const struct args *args)
 
 		if (ctl->format != FORMAT_JSON)
 			(void)json_object_set_new(ticket, "ticket.text",
-						  json_string(answer_text(first, "text")));
+						  json_string(json_text(first, "text")));
 		answer_retitle(ctl, ticket, "messages", NULL);
 		answer_retitle(ctl, ticket, "waits_since", NULL);
 		retitle(ctl, ticket);

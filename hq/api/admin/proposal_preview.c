@@ -5,6 +5,7 @@
 
 #include "common/core/till/rules.h"
 #include "common/core/till/top_up_limits.h"
+#include "common/io/json_text.h"
 #include "hq/io/approvals/exceptions.h"
 #include "hq/io/clock.h"
 #include "hq/io/members/member_vault.h"
@@ -39,13 +40,6 @@ static const struct {
 	  "The present host is deactivated for good." },
 };
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text != NULL ? text : "";
-}
-
 static json_int_t number_of(const json_t *object, const char *name)
 {
 	return json_integer_value(json_object_get(object, name));
@@ -58,7 +52,7 @@ static void set_number(json_t *proposal, const char *name, json_int_t n)
 
 static bool is_of_kind(const json_t *proposal, const char *kind)
 {
-	return strcmp(text_of(json_object_get(proposal, "subject"), "kind"), kind) == 0;
+	return strcmp(json_text(json_object_get(proposal, "subject"), "kind"), kind) == 0;
 }
 
 /* Takes both texts. */
@@ -100,7 +94,7 @@ static void check_balance_max(const struct hqd *h, json_t *proposal, const json_
 			      bool has_member)
 {
 	json_int_t after = number_of(proposal, "balance_after");
-	json_int_t max = proposal_preview_balance_max(h, text_of(account, "type"), has_member);
+	json_int_t max = proposal_preview_balance_max(h, json_text(account, "type"), has_member);
 	char after_buf[YUAN_BYTES], max_buf[YUAN_BYTES];
 
 	if (after <= max)
@@ -154,7 +148,7 @@ static void add_items(json_t *proposal, const char *prefix, const json_t *accoun
 static void add_merge(const struct hqd *h, json_t *proposal, const json_t *gone,
 		      const json_t *remaining)
 {
-	bool are_merged = strcmp(text_of(gone, "id"), text_of(remaining, "id")) == 0;
+	bool are_merged = strcmp(json_text(gone, "id"), json_text(remaining, "id")) == 0;
 	json_int_t before = number_of(remaining, "balance");
 
 	add_items(proposal, "account", gone);
@@ -169,7 +163,7 @@ static void add_merge(const struct hqd *h, json_t *proposal, const json_t *gone,
 /* Unverified books may contain a member who was erased since their backup, so they show none. */
 static void add_member(struct hqd *h, json_t *proposal, const char *name, const json_t *account)
 {
-	const char *sealed = text_of(account, "sealed_member");
+	const char *sealed = json_text(account, "sealed_member");
 	json_t *record;
 
 	if (sealed[0] == '\0' || !streams_may_decide(h))
@@ -196,7 +190,7 @@ static void add_accounts(struct hqd *h, json_t *proposal, const json_t *first, c
 		return;
 	add_member(h, proposal, "into_member", second);
 	(void)json_object_set(proposal, "into_card", json_object_get(second, "card"));
-	if (strcmp(text_of(proposal, "action"), "merge") == 0)
+	if (strcmp(json_text(proposal, "action"), "merge") == 0)
 		add_merge(h, proposal, first, second);
 }
 
@@ -208,7 +202,7 @@ static void add_unbooked(json_t *proposal)
 
 	if (amount != 0)
 		set_number(json_object_get(proposal, "about"), "amount", amount);
-	if (lacks != NULL && strcmp(text_of(proposal, "action"), "write_off") == 0)
+	if (lacks != NULL && strcmp(json_text(proposal, "action"), "write_off") == 0)
 		(void)json_object_set(proposal, "lacks", lacks);
 	json_decref(lacks);
 	(void)json_object_del(proposal, "unbooked");
@@ -218,7 +212,7 @@ static void warn_if_irreversible(json_t *proposal)
 {
 	for (size_t i = 0; i < sizeof(irreversible) / sizeof(irreversible[0]); i++) {
 		if (is_of_kind(proposal, irreversible[i].kind) &&
-		    strcmp(text_of(proposal, "action"), irreversible[i].action) == 0)
+		    strcmp(json_text(proposal, "action"), irreversible[i].action) == 0)
 			warn(proposal, "irreversible",
 			     json_sprintf("此操作不可撤销。%s", irreversible[i].zh),
 			     json_sprintf("This cannot be undone. %s", irreversible[i].en));
@@ -235,6 +229,6 @@ void proposal_preview_add(const struct http_request *req, json_t *proposal)
 			     json_array_get(accounts, 1));
 	(void)json_object_del(proposal, "accounts");
 	add_unbooked(proposal);
-	if (strcmp(text_of(proposal, "state"), "waiting") == 0)
+	if (strcmp(json_text(proposal, "state"), "waiting") == 0)
 		warn_if_irreversible(proposal);
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/io/json_text.h"
 #include "hq/api/admin/proposal_preview.h"
 #include "hq/api/gate.h"
 #include "hq/io/approvals/approval_file.h"
@@ -17,11 +18,6 @@ static bool check_user(struct http_request *req)
 		return true;
 	api_refuse(req, HQ_ERROR_NEEDS_USER_TOKEN);
 	return false;
-}
-
-static const char *text_of(const json_t *contents, const char *name)
-{
-	return json_string_value(json_object_get(contents, name));
 }
 
 /* As call_query(), for a change that must handle a failure itself. */
@@ -64,8 +60,9 @@ _Static_assert((int)SHOW_PROPOSAL_ITEM == (int)LIST_PROPOSALS_ITEM, "proposal_js
 
 static void add_permit(json_t *item, const struct proposal_kind *kind)
 {
-	const struct permit_name name = { text_of(item, "by"), kind,
-					  text_of(json_object_get(item, "subject"), "id") };
+	const struct permit_name name = { json_text_or_null(item, "by"), kind,
+					  json_text_or_null(json_object_get(item, "subject"),
+							    "id") };
 	int64_t ends_ms = permits_end_ms(&name, json_integer_value(json_object_get(item, "id")));
 
 	(void)json_object_set_new(item, "is_permit", json_true());
@@ -76,7 +73,7 @@ static void add_permit(json_t *item, const struct proposal_kind *kind)
 static json_t *proposal_json(struct call *c, const PGresult *rows, int row)
 {
 	json_t *item = json_loads(pg_text(rows, row, SHOW_PROPOSAL_ITEM), 0, NULL);
-	const char *name = text_of(json_object_get(item, "subject"), "kind");
+	const char *name = json_text_or_null(json_object_get(item, "subject"), "kind");
 	const struct proposal_kind *kind = name != NULL ? proposals_kind(name) : NULL;
 
 	if (kind != NULL && kind->carry_out == permits_grant)
@@ -295,7 +292,7 @@ static bool check_action(struct call *c, const struct proposal_kind *kind)
 void call_propose(struct call *c)
 {
 	const json_t *subject = call_json(c, "subject"), *id = json_object_get(subject, "id");
-	const struct proposal_kind *kind = proposals_kind(text_of(subject, "kind"));
+	const struct proposal_kind *kind = proposals_kind(json_text_or_null(subject, "kind"));
 
 	if (!check_action(c, kind) || !api_check_rights(c->req, kind->rights) ||
 	    (kind->needs_user && !check_user(c->req)))
@@ -347,9 +344,9 @@ static void on_decided(void *call, int err, const PGresult *rows, const char *me
 static enum hq_error refusal_of(const struct caller *c, bool approves,
 				const struct proposal_kind *kind, const json_t *contents)
 {
-	const struct user *proposer = users_named(text_of(contents, "proposed_by"));
+	const struct user *proposer = users_named(json_text_or_null(contents, "proposed_by"));
 
-	if (strcmp(text_of(contents, "proposed_by"), c->name) == 0)
+	if (strcmp(json_text_or_null(contents, "proposed_by"), c->name) == 0)
 		return approves ? HQ_ERROR_OWN_PROPOSAL : HQ_ERROR_NONE;
 	if (c->kind != CALLER_USER)
 		return HQ_ERROR_NEEDS_USER_TOKEN;
@@ -358,7 +355,7 @@ static enum hq_error refusal_of(const struct caller *c, bool approves,
 	if (proposer != NULL && proposer->is_disabled) /* the worker is about to withdraw it */
 		return HQ_ERROR_PROPOSAL_DECIDED;
 	if (approves && kind->is_about_user &&
-	    strcasecmp(text_of(contents, "subject"), c->name) == 0)
+	    strcasecmp(json_text_or_null(contents, "subject"), c->name) == 0)
 		return HQ_ERROR_PROPOSAL_ABOUT_CALLER;
 	return HQ_ERROR_NONE;
 }
@@ -381,7 +378,7 @@ static bool sign_approval(struct call *c, json_t *contents)
 /* Decide a waiting proposal, whose contents are verified. The request may be routed again instead. */
 static void decide(struct call *c, json_t *contents)
 {
-	const struct proposal_kind *kind = proposals_kind(text_of(contents, "kind"));
+	const struct proposal_kind *kind = proposals_kind(json_text_or_null(contents, "kind"));
 	bool approves = is_approval(c);
 	enum hq_error refusal = refusal_of(api_caller(c->req), approves, kind, contents);
 

@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/tier_status.h"
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/member/package_ref.h"
 #include "common/io/xalloc.h"
 #include "hq/api/finance/files.h"
@@ -27,9 +28,9 @@ struct import {
 	enum hq_error refusal;
 };
 
-static const char *text_of(const struct body_scope *row, const char *name)
+static const char *text_or_null(const struct body_scope *row, const char *name)
 {
-	return json_string_value(json_object_get(row->value, name));
+	return json_text_or_null(row->value, name);
 }
 
 static int64_t int_of(const struct body_scope *row, const char *name)
@@ -41,7 +42,7 @@ static int32_t day_of(const struct body_scope *row, const char *name)
 {
 	int32_t day;
 
-	if (text_of(row, name) == NULL || date_parse(text_of(row, name), &day) < 0)
+	if (text_or_null(row, name) == NULL || date_parse(text_or_null(row, name), &day) < 0)
 		return IMPORT_NO_DAY;
 	return day <= 365 * 1000 ? day : IMPORT_NO_DAY; /* old systems write 9999-12-31 for never */
 }
@@ -66,14 +67,14 @@ static void read_row(struct call *c, struct body_scope *row, struct import_row *
 {
 	struct body_scope member;
 
-	r->card_no = text_of(row, "card_no");
-	r->store = text_of(row, "store");
+	r->card_no = text_or_null(row, "card_no");
+	r->store = text_or_null(row, "store");
 	r->principal = int_of(row, "principal");
 	r->bonus = int_of(row, "bonus");
 	r->points = int_of(row, "points");
 	r->bonus_expires = day_of(row, "bonus_expires");
-	r->account_type = text_of(row, "account_type");
-	r->tier = tier_of(c, text_of(row, "tier"));
+	r->account_type = text_or_null(row, "account_type");
+	r->tier = tier_of(c, text_or_null(row, "tier"));
 	r->tier_until = day_of(row, "tier_until");
 	r->last_used = day_of(row, "last_used");
 	r->had_password = json_is_true(json_object_get(row->value, "had_password"));
@@ -85,15 +86,15 @@ static void read_row(struct call *c, struct body_scope *row, struct import_row *
 
 static void read_package(struct call *c, struct body_scope *row, struct import_package *r)
 {
-	r->card_no = text_of(row, "card_no");
-	r->package = text_of(row, "package");
-	r->ref = text_of(row, "ref") != NULL ? text_of(row, "ref") : r->package;
+	r->card_no = text_or_null(row, "card_no");
+	r->package = text_or_null(row, "package");
+	r->ref = text_or_null(row, "ref") != NULL ? text_or_null(row, "ref") : r->package;
 	r->ref = call_own(c, package_ref_hide(r->ref, r->card_no), free);
 	r->uses = int_of(row, "uses");
 	r->uses_left = int_of(row, "uses_left");
 	r->paid = int_of(row, "paid");
 	r->last_day = day_of(row, "last_day");
-	r->store = text_of(row, "store");
+	r->store = text_or_null(row, "store");
 	if (r->store != NULL && !call_bool(c, "dry_run"))
 		body_refuse(row, "store", CODE_BAD_VALUE, "仅用于预演", "is only for a dry run");
 }

@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/tier_status.h"
 #include "common/io/http/segment.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/api/api_reports.h"
 #include "hq/api/crm_client.h"
@@ -224,8 +225,8 @@ static bool fill(struct export_row *ret, const PGresult *r, int row, void *keys)
 	export_put(ret, COLUMN_ACCOUNT, json_string_value(account));
 	export_put(ret, COLUMN_CARD,
 		   export_card(ret, pg_text(r, row, LIST_MEMBERS_CARD_NO_MASKED)));
-	export_put(ret, COLUMN_NAME, member_text(member, "name"));
-	export_put(ret, COLUMN_PHONE, member_text(member, "phone"));
+	export_put(ret, COLUMN_NAME, json_text(member, "name"));
+	export_put(ret, COLUMN_PHONE, json_text(member, "phone"));
 	export_put(ret, COLUMN_STORE,
 		   strcmp(store, "HQ") == 0 ? export_word(ret, "HQ", "总部") :
 					      pg_text(r, row, LIST_MEMBERS_HOME_STORE_NAME));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
+#include "common/io/json_text.h"
 #include "common/io/member/member_age.h"
 #include "hq/api/cards/accounts.h"
 #include "hq/api/cards/card_numbers.h"
@@ -173,7 +174,7 @@ static void add_export(struct call *c, const PGresult *r, json_t *answer)
 		json_t *change = json_array_get(history, i);
 
 		json_object_set_new(change, "member",
-				    member_vault_read(c->h, member_text(change, "member")));
+				    member_vault_read(c->h, json_text(change, "member")));
 	}
 	json_object_set_new(answer, "changes", history);
 	json_object_set_new(answer, "balance", json_loads(pg_text(r, 0, EXPORT_BALANCE), 0, NULL));
@@ -185,10 +186,10 @@ static void add_export(struct call *c, const PGresult *r, json_t *answer)
 /* Mask the phone number, and show only the first character of a mail address's name or of an openid. */
 static void mask_contacts(json_t *record)
 {
-	const char *email = member_text(record, "email"), *wechat = member_text(record, "wechat");
+	const char *email = json_text(record, "email"), *wechat = json_text(record, "wechat");
 	char phone[MEMBER_PHONE_MAX + 1];
 
-	member_phone_mask(member_text(record, "phone"), phone);
+	member_phone_mask(json_text(record, "phone"), phone);
 	if ((phone[0] != '\0' && json_object_set_new(record, "phone", json_string(phone)) < 0) ||
 	    (email[0] != '\0' &&
 	     json_object_set_new(record, "email",
@@ -401,7 +402,7 @@ static void write_edit(struct call *c)
 static void check_age(struct call *c, json_t *record, struct body_scope *s)
 {
 	json_t *change = call_json(c, "record"), *birthday = json_object_get(change, "birthday");
-	bool was_child = member_is_child(member_text(record, "birthday"), hq_wall_ms());
+	bool was_child = member_is_child(json_text(record, "birthday"), hq_wall_ms());
 
 	if (api_is_for_crm(c->req) && was_child && birthday != NULL)
 		body_refuse(s, "birthday", CODE_BAD_VALUE, "儿童的生日只能由客服更正",

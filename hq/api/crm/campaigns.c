@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/api/crm/campaign_terms.h"
 #include "hq/api/crm_client.h"
@@ -15,11 +16,6 @@
 
 #define PREVIEW_MAX_BYTES 65536
 #define PREVIEW_MAX_DEPTH 8
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 static json_int_t number_of(const json_t *object, const char *name)
 {
@@ -35,12 +31,12 @@ static json_t *campaign_json(const struct hqd *h, const json_t *kept)
 					      [CAMPAIGN_PAUSED] = "paused",
 					      [CAMPAIGN_ENDED] = "ended" };
 	bool lacks_coupon = campaign_lacks_coupon(h, json_object_get(kept, "campaign"));
-	const char *paused_by = text_of(kept, "paused_by");
+	const char *paused_by = json_text_or_null(kept, "paused_by");
 
 	return json_pack("{s:O, s:O, s:s, s:I, s:O, s:o, s:I, s:s?, s:o?, s:o*}", "campaign",
 			 json_object_get(kept, "campaign"), "template",
 			 json_object_get(kept, "template"), "state", states[campaigns_state(kept)],
-			 "proposal", (json_int_t)atoll(text_of(kept, "proposal")), "by",
+			 "proposal", (json_int_t)atoll(json_text_or_null(kept, "proposal")), "by",
 			 json_object_get(kept, "by"), "started_at",
 			 api_time(number_of(kept, "started_ms")), "reward_count",
 			 number_of(kept, "rewards"), "paused_by", paused_by, "paused_at",
@@ -126,13 +122,13 @@ static json_t *max_cost(const json_t *campaign, const json_t *kept)
 		left = 0;
 	return json_pack("{s:I, s:I, s:I}", "bonus", left * number_of(reward, "bonus"), "points",
 			 left * number_of(reward, "points"), "coupon_count",
-			 text_of(reward, "coupon") != NULL ? left : 0);
+			 json_text_or_null(reward, "coupon") != NULL ? left : 0);
 }
 
 static void propose(struct call *c, json_t *preview)
 {
 	json_t *campaign = call_json(c, "campaign");
-	const char *id = text_of(campaign, "id");
+	const char *id = json_text_or_null(campaign, "id");
 	const json_t *kept = campaigns_find(id);
 	json_t *terms = json_pack("{s:O, s:O, s:o}", "campaign", campaign, "preview", preview,
 				  "max_cost", max_cost(campaign, kept));

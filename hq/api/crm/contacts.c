@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "hq/api/gate.h"
 #include "hq/io/members/member_vault.h"
 #include "hq/io/streams.h"
@@ -12,9 +13,9 @@
 static bool has_consent(const json_t *record, const char *today)
 {
 	const json_t *consent = json_object_get(record, "consent");
-	const char *until = member_text(consent, "until");
+	const char *until = json_text(consent, "until");
 
-	return json_is_object(consent) && strcmp(member_text(consent, "given_on"), today) <= 0 &&
+	return json_is_object(consent) && strcmp(json_text(consent, "given_on"), today) <= 0 &&
 	       (until[0] == '\0' || strcmp(until, today) >= 0);
 }
 
@@ -29,7 +30,7 @@ static json_t *contact_json(struct call *c, const PGresult *rows, int row)
 
 	if (is_agreed || !call_is(c, "purpose", "marketing")) {
 		for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
-			if (member_text(record, fields[i])[0] != '\0')
+			if (json_text(record, fields[i])[0] != '\0')
 				json_object_set(contact, fields[i],
 						json_object_get(record, fields[i]));
 		}

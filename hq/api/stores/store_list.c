@@ -11,6 +11,7 @@
 #include "common/io/config/config_http.h"
 #include "common/io/enroll/enroll_token.h"
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/staff.h"
 #include "common/io/xalloc.h"
 #include "hq/api/repository.h"
@@ -26,11 +27,6 @@
 #define DAY_MS (24 * INT64_C(3600) * 1000)
 #define SUBJECT_HASH_BYTES 6
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
-
 static int32_t region_of(const json_t *store)
 {
 	return (int32_t)json_integer_value(json_object_get(store, "region"));
@@ -42,7 +38,7 @@ static int32_t region_of(const json_t *store)
 static json_t *issue(struct call *c, json_t *store, json_t *item)
 {
 	const struct hq_region *region = streams_find_region(c->h, region_of(store));
-	const char *staff = text_of(store, "manager_staff");
+	const char *staff = json_text_or_null(store, "manager_staff");
 	struct {
 		struct enroll_code code;
 		char text[ENROLL_CODE_TEXT_BYTES], token[ENROLL_TOKEN_TEXT_BYTES];
@@ -56,7 +52,8 @@ static json_t *issue(struct call *c, json_t *store, json_t *item)
 	enroll_code_format(&s.code, s.text);
 	enroll_token_format(true, s.text, region->enroll_endpoint, region->curve_key, s.token);
 	staff_code_create(s.manager_code);
-	staff_code_hash(c->h->account_key, text_of(store, "store"), staff, s.manager_code, hash);
+	staff_code_hash(c->h->account_key, json_text_or_null(store, "store"), staff, s.manager_code,
+			hash);
 	sqljson_set(row, json_pack("{s:o, s:o, s:o}", "code_id", sqljson_bytea(id, sizeof(id)),
 				   "secret", sqljson_bytea(s.code.secret, sizeof(s.code.secret)),
 				   "code_hash", sqljson_bytea(hash, sizeof(hash))));
@@ -121,7 +118,8 @@ static void submit(struct call *c, const json_t *fresh)
 	json_array_foreach(fresh, i, store)
 	{
 		sqljson_append(rows,
-			       issue(c, store, json_object_get(c->state, text_of(store, "store"))));
+			       issue(c, store,
+				     json_object_get(c->state, json_text_or_null(store, "store"))));
 	}
 	call_set(c, "list", rows);
 	call_set(c, "rights", staff_rights_json((1u << STAFF_N_RIGHTS) - 1));
@@ -202,7 +200,7 @@ static bool examine(struct call *c, const PGresult *rows, json_t *fresh)
 {
 	for (int i = 0; i < PQntuples(rows); i++) {
 		json_t *store = json_array_get(call_json(c, "stores"), (size_t)i);
-		const char *code = text_of(store, "store"),
+		const char *code = json_text_or_null(store, "store"),
 			   *state = pg_text(rows, i, EXAMINE_LIST_STATE);
 
 		sqljson_set(json_object_get(c->state, code), json_pack("{s:s}", "state", state));
@@ -252,7 +250,7 @@ void call_enroll_stores(struct call *c)
 
 	json_array_foreach(call_json(c, "stores"), i, store)
 	{
-		const char *code = text_of(store, "store");
+		const char *code = json_text_or_null(store, "store");
 
 		if (json_object_get(items, code) != NULL) {
 			api_refuse_with(c->req, HQ_ERROR_LIST_STORE_TWICE, code);
@@ -262,7 +260,7 @@ void call_enroll_stores(struct call *c)
 		remove_if_empty(store, "phone");
 		(void)json_object_set_new(items, code,
 					  json_pack("{s:s, s:s*}", "store", code, "name",
-						    text_of(store, "name")));
+						    json_text_or_null(store, "name")));
 	}
 	call_query_row(c, via_db, STATEMENT(examine_list), on_examined);
 }

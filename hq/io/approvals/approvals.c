@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/http/api_error.h"
+#include "common/io/json_text.h"
 #include "common/io/rules/rule_words.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/down/rules.h"
@@ -12,11 +13,6 @@
 #include "hq/io/cards/adjust.h"
 #include "hq/io/quotas/quota_watch.h"
 #include "hq/io/approvals/approvals.sql.h"
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 /* ---- rules ---- */
 
@@ -44,8 +40,9 @@ static void on_published(void *ctx, const struct rules_result *r)
 static void publish(const struct proposal *p)
 {
 	const json_t *source = json_object_get(p->terms, "source");
-	const char *parts = text_of(source, "parts"), *at = text_of(p->terms, "starts_at");
-	json_t *json = json_loads(text_of(source, "rules"), 0, NULL);
+	const char *parts = json_text_or_null(source, "parts"),
+		   *at = json_text_or_null(p->terms, "starts_at");
+	json_t *json = json_loads(json_text_or_null(source, "rules"), 0, NULL);
 	uint8_t top[RULE_TOP_MAX_BYTES];
 	struct rules_request r = { .json = json,
 				   .top.data = top,

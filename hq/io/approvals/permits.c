@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/clock.h"
 #include "hq/io/users/users.h"
@@ -19,16 +20,9 @@ static const char *key_of(const struct permit_name *name, char ret[KEY_BYTES])
 	return ret;
 }
 
-static const char *text_of(const json_t *permit, const char *field)
-{
-	const char *text = json_string_value(json_object_get(permit, field));
-
-	return text != NULL ? text : "";
-}
-
 static bool has_ended(const json_t *permit)
 {
-	const struct user *u = users_named(text_of(permit, "user"));
+	const struct user *u = users_named(json_text(permit, "user"));
 
 	return hq_wall_ms() >= json_integer_value(json_object_get(permit, "ends_ms")) ||
 	       (u != NULL && u->is_disabled);
@@ -45,7 +39,7 @@ static json_t *find(const struct permit_name *name)
 
 static void put(json_t *permit)
 {
-	(void)json_object_set_new(approval_file()->permits, text_of(permit, "key"), permit);
+	(void)json_object_set_new(approval_file()->permits, json_text(permit, "key"), permit);
 }
 
 /* proposals_end() saves the permit together with the outcome, so no restart grants it twice. */
@@ -64,7 +58,7 @@ int64_t permits_end_ms(const struct permit_name *name, int64_t proposal)
 {
 	const json_t *permit = find(name);
 
-	if (strtoll(text_of(permit, "proposal"), NULL, 10) != proposal)
+	if (strtoll(json_text(permit, "proposal"), NULL, 10) != proposal)
 		return 0;
 	return json_integer_value(json_object_get(permit, "ends_ms"));
 }
@@ -74,11 +68,11 @@ int permits_take(const struct permit_name *name, const char *action, const json_
 {
 	json_t *permit = find(name);
 
-	if (permit == NULL || strcmp(text_of(permit, "action"), action) != 0 ||
+	if (permit == NULL || strcmp(json_text(permit, "action"), action) != 0 ||
 	    !json_equal(json_object_get(permit, "terms"), terms))
 		return ERR_NOT_FOUND;
 	json_incref(permit);
-	(void)json_object_del(approval_file()->permits, text_of(permit, "key"));
+	(void)json_object_del(approval_file()->permits, json_text(permit, "key"));
 	if (!approval_file_save()) {
 		put(permit);
 		return ERR_IO;
@@ -90,7 +84,7 @@ int permits_take(const struct permit_name *name, const char *action, const json_
 void permits_give_back(json_t *permit)
 {
 	if (has_ended(permit) ||
-	    json_object_get(approval_file()->permits, text_of(permit, "key")) != NULL) {
+	    json_object_get(approval_file()->permits, json_text(permit, "key")) != NULL) {
 		json_decref(permit);
 		return;
 	}

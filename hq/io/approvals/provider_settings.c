@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/quotas/quota_watch.h"
@@ -21,11 +22,6 @@ void provider_settings_start(settings_sender *send)
 {
 	sender = send;
 	hq_wants_allow_renewals_if(renews_from_balance);
-}
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
 }
 
 static void remove_all(json_t *list, const json_t *unwanted)
@@ -58,9 +54,9 @@ static const json_t *entities_of(const char *gateway, const char *merchant)
  * has seen them as unchanged, so the approval must undo neither a stop nor a move. */
 static json_t *remaining_entities(const json_t *terms)
 {
-	const char *gateway = text_of(terms, "gateway");
-	const json_t *own = entities_of(gateway, text_of(terms, "merchant")),
-		     *former = entities_of(gateway, text_of(terms, "former_merchant"));
+	const char *gateway = json_text_or_null(terms, "gateway");
+	const json_t *own = entities_of(gateway, json_text_or_null(terms, "merchant")),
+		     *former = entities_of(gateway, json_text_or_null(terms, "former_merchant"));
 	json_t *entities = json_deep_copy(json_object_get(terms, "entities")),
 	       *lost = json_deep_copy(json_object_get(terms, "former_entities"));
 
@@ -119,9 +115,11 @@ static void follow_renewal_methods(const json_t *changes)
 {
 	for (size_t i = 0; i < json_array_size(changes); i++) {
 		const json_t *change = json_array_get(changes, i);
-		const char *to = text_of(change, "secret") == NULL ? text_of(change, "to") : NULL;
+		const char *to = json_text_or_null(change, "secret") == NULL ?
+					 json_text_or_null(change, "to") :
+					 NULL;
 
-		if (strcmp(text_of(change, "setting"), "renewal_methods") == 0)
+		if (strcmp(json_text_or_null(change, "setting"), "renewal_methods") == 0)
 			approval_file()->renews_from_balance = to != NULL &&
 							       strstr(to, "stored_value") != NULL;
 	}
@@ -136,9 +134,9 @@ static void on_followed(void *h, int err, const PGresult *rows, const char *mess
 /* The approval file is saved together with the outcome. */
 static void apply_merchant(const struct proposal *p)
 {
-	const char *gateway = text_of(p->terms, "gateway"),
-		   *merchant = text_of(p->terms, "merchant"),
-		   *former = text_of(p->terms, "former_merchant");
+	const char *gateway = json_text_or_null(p->terms, "gateway"),
+		   *merchant = json_text_or_null(p->terms, "merchant"),
+		   *former = json_text_or_null(p->terms, "former_merchant");
 	bool is_own = strchr(p->subject, '-') == NULL,
 	     is_new = merchant != NULL && (former == NULL || strcmp(merchant, former) != 0);
 	json_t *entities = remaining_entities(p->terms);
@@ -167,7 +165,7 @@ void provider_settings_on_saved(long status)
 	} else if (strcmp(p->subject, "renewals") == 0) {
 		follow_renewal_methods(json_object_get(p->terms, "changes"));
 		provider_settings_follow(p->h, on_followed, p->h);
-	} else if (text_of(p->terms, "gateway") != NULL) {
+	} else if (json_text_or_null(p->terms, "gateway") != NULL) {
 		apply_merchant(p);
 	} else {
 		provider_settings_follow(p->h, on_followed, p->h);

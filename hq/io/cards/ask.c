@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/core/card_seal.h"
+#include "common/io/json_text.h"
 #include "common/io/member/member_post.h"
 #include "common/io/xalloc.h"
 #include "hq/io/cards/coupons.h"
@@ -189,7 +190,7 @@ static bool read_phone(const struct ask *x, struct card_request *r)
 	if (c != NULL && c->account.len == ACCOUNT_ID_BYTES &&
 	    memcmp(c->account.data, r->account, ACCOUNT_ID_BYTES) == 0)
 		record = json_loads(c->record, 0, NULL);
-	is_read = member_phone_parse(member_text(record, "phone"), r->new_phone) == 0;
+	is_read = member_phone_parse(json_text(record, "phone"), r->new_phone) == 0;
 	json_decref(record);
 	trib__v1__member_change__free_unpacked(c, NULL);
 	return is_read;

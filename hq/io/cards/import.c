@@ -11,6 +11,7 @@
 #include "common/core/ledger/tier_status.h"
 #include "common/io/card_number.h"
 #include "common/io/config/config.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/core/card_change.h"
 #include "hq/core/takeover.h"
@@ -433,7 +434,7 @@ void cards_old_key(const struct hqd *h, const char *card_no, uint8_t ret[ACCOUNT
 /* Returns the card's row for trib.find_taken(). */
 static json_t *name_card(const struct hqd *h, struct card *c, int n)
 {
-	const char *number = c->row->card_no, *phone = member_text(c->row->member, "phone");
+	const char *number = c->row->card_no, *phone = json_text(c->row->member, "phone");
 	char plain[MEMBER_PHONE_MAX + 1], phone_hash[MEMBER_HASH_TEXT_BYTES];
 
 	account_id(h->account_key, number, strlen(number), c->id);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/clock.h"
@@ -42,9 +43,9 @@ static int64_t number_of(const json_t *row, const char *name)
 	return json_integer_value(json_object_get(row, name));
 }
 
-static char *text_of(const json_t *row, const char *name)
+static char *text_or_null(const json_t *row, const char *name)
 {
-	return (char *)(uintptr_t)json_string_value(json_object_get(row, name));
+	return (char *)(uintptr_t)json_text_or_null(row, name);
 }
 
 /* The bytes are valid until the next call. There are none if the text is malformed. */
@@ -133,7 +134,7 @@ static int read_entry(struct paying *x, json_t *hex)
 static int read_top_up(struct paying *x, json_t *row)
 {
 	struct payout *p = &x->payout;
-	const Trib__V1__Entry *e = unpack(text_of(row, "top_up"), &p->arena.allocator);
+	const Trib__V1__Entry *e = unpack(text_or_null(row, "top_up"), &p->arena.allocator);
 
 	if (e == NULL || p->n_top_ups == PAYOUT_MAX_ENTRIES)
 		return ERR_FULL;
@@ -159,8 +160,8 @@ static struct slice terms_of(const json_t *row)
 		.bearers = { number_of(row, "hq_bears"), number_of(row, "issuer_bears") },
 	};
 
-	if (text_of(row, "item") != NULL) {
-		snprintf(s.item.id, sizeof(s.item.id), "%s", text_of(row, "item"));
+	if (text_or_null(row, "item") != NULL) {
+		snprintf(s.item.id, sizeof(s.item.id), "%s", text_or_null(row, "item"));
 		s.item.per_use = number_of(row, "per_use");
 		s.item.last_day = (int32_t)number_of(row, "last_day");
 	}
@@ -204,7 +205,7 @@ static int read_holder(struct paying *x, json_t *row)
 	uint8_t account[ACCOUNT_ID_BYTES];
 	enum cancel_reach where;
 
-	if (account_parse(text_of(row, "account"), account) < 0)
+	if (account_parse(text_or_null(row, "account"), account) < 0)
 		return ERR_INVALID;
 	where = s != NULL ? cards_reach_of(x->h, s, account) : CANCEL_IN_REACH;
 	if (s != NULL)
@@ -219,7 +220,7 @@ static int read_holder(struct paying *x, json_t *row)
 /* HQ has the receipts of a host that is not active any more, as when a store wants one. */
 static int read_receipt(struct paying *x, json_t *row)
 {
-	Trib__V1__Entry *sale = unpack(text_of(row, "sale"), &x->payout.arena.allocator);
+	Trib__V1__Entry *sale = unpack(text_or_null(row, "sale"), &x->payout.arena.allocator);
 	const struct hq_stream *s = holder_in(x, row);
 	const struct buyer *buyer;
 	int r;
@@ -296,7 +297,7 @@ static int read_points(struct paying *x, json_t *row)
 	int64_t *waived = &x->result.refund.points_waived, points = number_of(row, "points");
 	uint8_t account[ACCOUNT_ID_BYTES];
 
-	if (*waived == 0 || account_parse(text_of(row, "account"), account) < 0 ||
+	if (*waived == 0 || account_parse(text_or_null(row, "account"), account) < 0 ||
 	    (s != NULL && cards_reach_of(x->h, s, account) != CANCEL_IN_REACH))
 		return 0;
 	if (points > *waived)
@@ -309,7 +310,7 @@ static int read_points(struct paying *x, json_t *row)
 static enum code build_refund(struct paying *x, const json_t *row)
 {
 	struct payout *p = &x->payout;
-	Trib__V1__Entry *sale = unpack(text_of(row, "sale"), &p->arena.allocator);
+	Trib__V1__Entry *sale = unpack(text_or_null(row, "sale"), &p->arena.allocator);
 	struct sale_refund how = { .of = { .entry = sale,
 					   .refunded = number_of(row, "refunded"),
 					   .n_lots = p->n_records,
@@ -319,8 +320,8 @@ static enum code build_refund(struct paying *x, const json_t *row)
 				   .decision_no = cards_next_decision_no(x->h),
 				   .wall_ms = x->wall_ms };
 
-	if (text_of(row, "returned") != NULL) {
-		ProtobufCBinaryData b = from_hex(text_of(row, "returned"));
+	if (text_or_null(row, "returned") != NULL) {
+		ProtobufCBinaryData b = from_hex(text_or_null(row, "returned"));
 
 		how.of.returned = trib__v1__returned__unpack(&p->arena.allocator, b.len, b.data);
 		if (how.of.returned == NULL)
@@ -430,13 +431,13 @@ static void recall(const struct paying *x, const json_t *row, struct card_batch 
 	uint32_t ttl_ms = (MAX_ROUNDS - x->round) * ROUND_MS;
 	uint8_t account[ACCOUNT_ID_BYTES];
 
-	if (text_of(row, "sale") != NULL) {
-		name.store = text_of(row, "store");
+	if (text_or_null(row, "sale") != NULL) {
+		name.store = text_or_null(row, "store");
 		name.has_incarnation = name.has_seq = 1;
 		name.incarnation = (uint32_t)number_of(row, "incarnation");
 		name.seq = (uint64_t)number_of(row, "seq");
 		b->err = down_op_recall_receipt(b->op, holder_in(x, row), &name, ttl_ms);
-	} else if (account_parse(text_of(row, "account"), account) == 0) {
+	} else if (account_parse(text_or_null(row, "account"), account) == 0) {
 		cards_recall(b, holder_in(x, row), account, (Trib__V1__Unit)number_of(row, "unit"),
 			     number_of(row, "lot"), ttl_ms);
 	}

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/membership_rows.h"
@@ -35,18 +36,11 @@ static int64_t number_of(const json_t *row, const char *name)
 	return json_integer_value(json_object_get(row, name));
 }
 
-static const char *text_of(const json_t *row, const char *name)
-{
-	const char *text = json_string_value(json_object_get(row, name));
-
-	return text != NULL ? text : "";
-}
-
 static bool is_account(const json_t *row, const char *name, const uint8_t *account)
 {
 	uint8_t named[ACCOUNT_ID_BYTES];
 
-	return account_parse(text_of(row, name), named) == 0 &&
+	return account_parse(json_text(row, name), named) == 0 &&
 	       memcmp(named, account, sizeof(named)) == 0;
 }
 
@@ -77,7 +71,7 @@ static void read_package(struct transfer *t, const json_t *row)
 
 	t->terms.has_lot = 1;
 	t->terms.lot = number_of(row, "lot");
-	snprintf(t->item, sizeof(t->item), "%s", text_of(row, "item"));
+	snprintf(t->item, sizeof(t->item), "%s", json_text(row, "item"));
 	t->follows = (uint64_t)number_of(row, "follows");
 	t->bonus = 0;
 	for (size_t i = 0; i < json_array_size(held); i++) {
@@ -90,7 +84,7 @@ static void read_package(struct transfer *t, const json_t *row)
 
 static void read_membership(struct transfer *t, const json_t *row)
 {
-	const Trib__V1__MembershipFacts *f = membership_rows_read(text_of(row, "memberships"));
+	const Trib__V1__MembershipFacts *f = membership_rows_read(json_text(row, "memberships"));
 	Trib__V1__Transfer *x = &t->terms;
 
 	x->has_of_node = x->has_of_incarnation = x->has_of_seq = x->has_rest = x->has_days_used = 1;
@@ -120,7 +114,7 @@ static struct hq_stream *host_of(const struct hqd *h, const json_t *row,
 {
 	int32_t holder = (int32_t)number_of(row, "holder");
 
-	if (holder == 0 || account_parse(text_of(row, "account"), ret_account) < 0)
+	if (holder == 0 || account_parse(json_text(row, "account"), ret_account) < 0)
 		return NULL;
 	return streams_find(h, holder_node(holder), holder_incarnation(holder));
 }
@@ -176,7 +170,7 @@ enum card_outcome transfers_judge(struct transfer *t, const char *read, const ui
 				  const uint8_t *receiver, struct card_batch *b)
 {
 	json_t *row = json_loads(read, 0, NULL), *held = json_object_get(row, "held");
-	bool is_owner = text_of(row, "receiver")[0] == '\0' || is_account(row, "receiver", giver);
+	bool is_owner = json_text(row, "receiver")[0] == '\0' || is_account(row, "receiver", giver);
 	enum card_outcome outcome;
 
 	trib__v1__transfer__init(&t->terms);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/staff.h"
 #include "common/io/fleet/version.h"
@@ -123,18 +124,18 @@ struct staff_message {
 	uint8_t code_hashes[EMPLOYEES_MAX][STAFF_CODE_HASH_BYTES];
 };
 
-static char *text_of(const json_t *object, const char *name)
+static char *text_or_null(const json_t *object, const char *name)
 {
-	return (char *)(uintptr_t)json_string_value(json_object_get(object, name));
+	return (char *)(uintptr_t)json_text_or_null(object, name);
 }
 
 static void read_employee(const json_t *row, Trib__V1__Employee *ret, uint8_t *ret_code_hash)
 {
-	const char *hex = text_of(row, "code_hash");
+	const char *hex = text_or_null(row, "code_hash");
 
 	trib__v1__employee__init(ret);
-	ret->staff = text_of(row, "staff");
-	ret->name = text_of(row, "name");
+	ret->staff = text_or_null(row, "staff");
+	ret->name = text_or_null(row, "name");
 	ret->rights = staff_rights_of_json(json_object_get(row, "rights"));
 	ret->is_disabled = json_is_true(json_object_get(row, "is_disabled"));
 	ret->pin_no = json_integer_value(json_object_get(row, "pin_no"));
@@ -154,9 +155,9 @@ static Trib__V1__StoreStaff *read_staff(const json_t *staff)
 	const json_t *rows = json_object_get(staff, "employees");
 
 	trib__v1__store_staff__init(&m.list);
-	m.list.name = text_of(staff, "name");
-	m.list.name_en = text_of(staff, "name_en");
-	m.list.phone = text_of(staff, "phone");
+	m.list.name = text_or_null(staff, "name");
+	m.list.name_en = text_or_null(staff, "name_en");
+	m.list.phone = text_or_null(staff, "phone");
 	m.list.employees = m.pointers;
 	for (size_t i = 0; i < json_array_size(rows) && i < EMPLOYEES_MAX; i++) {
 		read_employee(json_array_get(rows, i), &m.employees[i], m.code_hashes[i]);

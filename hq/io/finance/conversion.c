@@ -14,6 +14,7 @@
 #include "common/io/formats/unpack.h"
 #include "common/io/formats/voucher_file.h"
 #include "common/io/import/export.h"
+#include "common/io/json_text.h"
 #include "common/io/sandbox/confinement.h"
 
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
@@ -38,15 +39,15 @@ static void must(bool is_done)
 
 /* ---- the request ---- */
 
-static const char *text_of(const struct conversion *c, const char *name)
+static const char *text_or_null(const struct conversion *c, const char *name)
 {
-	return json_string_value(json_object_get(c->request.root, name));
+	return json_text_or_null(c->request.root, name);
 }
 
 /* Read the field `file` into a file in memory. False: the request is wrong. */
 static bool read_file(struct conversion *c)
 {
-	const char *text = text_of(c, "file");
+	const char *text = text_or_null(c, "file");
 	size_t len, text_len;
 	uint8_t *bytes;
 
@@ -87,11 +88,11 @@ static json_t *bills_json(const struct bill_file *f, const char *channel)
 
 static json_t *convert_bills(struct conversion *c)
 {
-	const char *channel = text_of(c, "channel"), *mapping = text_of(c, "mapping");
+	const char *channel = text_or_null(c, "channel"), *mapping = text_or_null(c, "mapping");
 	bool is_wechat = strcmp(channel, "wechat") == 0;
 	struct bill_file f = { .path = unpack_upload,
-			       .merchant = text_of(c, "merchant"),
-			       .day = text_of(c, "day") };
+			       .merchant = text_or_null(c, "merchant"),
+			       .day = text_or_null(c, "day") };
 	json_t *answer = NULL;
 	bool is_read;
 
@@ -158,7 +159,7 @@ static json_t *vouchers_json(const struct voucher_map *map, int64_t first, const
 
 static json_t *convert_vouchers(struct conversion *c)
 {
-	const char *mapping = text_of(c, "mapping");
+	const char *mapping = text_or_null(c, "mapping");
 	int64_t first = json_integer_value(json_object_get(c->request.root, "first"));
 	json_t *vouchers = json_loadb(c->more, c->more_len, 0, NULL);
 	json_t *lines = json_object_get(vouchers, "items"), *answer = NULL;
@@ -198,7 +199,7 @@ static json_t *export_json(const struct old_export *x)
 /* Returns the answer; or NULL, with c->refusal. */
 static json_t *read_export(struct conversion *c, struct old_export *x)
 {
-	const char *mapping = text_of(c, "mapping"), *why;
+	const char *mapping = text_or_null(c, "mapping"), *why;
 	json_t *fault = mapping != NULL ? mapping_read(&x->mapping, mapping, strlen(mapping)) :
 					  NULL;
 	json_t *answer = NULL;
@@ -325,7 +326,7 @@ void conversion_main(const struct route *routes, const char *pattern)
 	body_init(&c.request, input, (size_t)(c.more - input));
 	c.more_len = len - (size_t)(++c.more - input);
 	(void)validator_check(&c.request, body_schema(routes, pattern));
-	if (text_of(&c, "language") != NULL && strcmp(text_of(&c, "language"), "zh") == 0)
+	if (text_or_null(&c, "language") != NULL && strcmp(text_or_null(&c, "language"), "zh") == 0)
 		text_set_lang(LANG_ZH);
 	answer = c.request.code == CODE_OK ? convert(&c) : NULL;
 	output = answer != NULL ? answer : explain(&c, convert);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/member/member_age.h"
 #include "common/io/xalloc.h"
@@ -119,8 +120,8 @@ json_t *member_vault_open(const struct node_keys *keys, const char *changes)
 		}
 		/* An import, a merge or a later birthday can bring a consent and a child
  * together. That consent stays void, also if the birthday changes again. */
-		if (member_is_child_on(member_text(record, "birthday"),
-				       member_text(json_object_get(record, "consent"), "given_on")))
+		if (member_is_child_on(json_text(record, "birthday"),
+				       json_text(json_object_get(record, "consent"), "given_on")))
 			json_object_del(record, "consent");
 	}
 	return record;

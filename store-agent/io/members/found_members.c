@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/turn/store.h"
@@ -45,7 +46,7 @@ void found_members_note(struct store *s, const char *phone, const uint8_t *id, c
 	if (member_keys_need(&s->members->keys, s->data_dir) < 0 || has_record(s, phone, id))
 		return;
 	record = json_loads(masked, 0, NULL);
-	snprintf(m.name, sizeof(m.name), "%s", member_text(record, "name"));
+	snprintf(m.name, sizeof(m.name), "%s", json_text(record, "name"));
 	json_decref(record);
 	memcpy(w->found.account, id, ACCOUNT_ID_BYTES);
 	member_seal(&s->members->keys, id, &m, w->found.sealed);

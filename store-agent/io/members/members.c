@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/member/privacy_notice.h"
 #include "common/io/xalloc.h"
@@ -42,10 +43,9 @@ bool members_has_other(struct store *s, const uint8_t *id, const json_t *record)
 {
 	struct member m;
 
-	return members_read(s, id, &m) &&
-	       (strcmp(m.name, member_text(record, "name")) != 0 ||
-		strcmp(m.phone, member_text(record, "phone")) != 0 ||
-		strcmp(m.birthday, member_text(record, "birthday")) != 0);
+	return members_read(s, id, &m) && (strcmp(m.name, json_text(record, "name")) != 0 ||
+					   strcmp(m.phone, json_text(record, "phone")) != 0 ||
+					   strcmp(m.birthday, json_text(record, "birthday")) != 0);
 }
 
 /* ---- to and from HQ ---- */
@@ -54,9 +54,9 @@ static int keep_record(struct store *s, const uint8_t *id, const json_t *record)
 {
 	struct member m;
 
-	snprintf(m.name, sizeof(m.name), "%s", member_text(record, "name"));
-	snprintf(m.phone, sizeof(m.phone), "%s", member_text(record, "phone"));
-	snprintf(m.birthday, sizeof(m.birthday), "%s", member_text(record, "birthday"));
+	snprintf(m.name, sizeof(m.name), "%s", json_text(record, "name"));
+	snprintf(m.phone, sizeof(m.phone), "%s", json_text(record, "phone"));
+	snprintf(m.birthday, sizeof(m.birthday), "%s", json_text(record, "birthday"));
 	return members_keep(s, id, &m);
 }
 

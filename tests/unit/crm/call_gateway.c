@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/payments/gateway.h"
 
 static const char *const calls[] = {
@@ -165,7 +166,7 @@ int main(void)
 			.their_key = signature_read_public_key(text("pub")),
 		};
 
-		snprintf(g.v2_key, sizeof(g.v2_key), "%s", provider_text(input, "v2_key"));
+		snprintf(g.v2_key, sizeof(g.v2_key), "%s", json_text(input, "v2_key"));
 		output = provider_dump(gateway_has(input, "call", "callback") ? read_callback(&g) :
 										make_call(&g));
 		puts(output);

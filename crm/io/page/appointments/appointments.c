@@ -1,6 +1,7 @@
 /* The member's appointments: their list, and booking, moving and cancelling one. */
 #include <stdlib.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/page/appointments/booking.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/routes.h"
@@ -17,18 +18,18 @@ static void query_wish(struct page_request *r, const char *sql, page_rows_handle
 
 static void add_appointment(struct page_request *r, const json_t *item, const json_t *store_names)
 {
-	const char *store = provider_text(item, "store");
+	const char *store = json_text(item, "store");
 
 	html(r, "<section><h2>%s %s</h2><p>%s · %s<small>%s · %s</small></p>",
-	     provider_text(item, "day"), provider_text(item, "time"), booking_service(r, item),
+	     json_text(item, "day"), json_text(item, "time"), booking_service(r, item),
 	     booking_state(r, item), html_name(r, json_object_get(store_names, store), store),
-	     provider_text(item, "resource"));
+	     json_text(item, "resource"));
 	if (json_is_true(json_object_get(item, "can_change"))) {
 		html(r,
 		     "<div class=buttons><form action=/book>"
 		     "<button class=minor name=id value=\"%s\">%s</button></form>",
-		     provider_text(item, "id"), tr(r, "改期", "Move"));
-		html_button(r, "/appointments/cancel", "id", provider_text(item, "id"),
+		     json_text(item, "id"), tr(r, "改期", "Move"));
+		html_button(r, "/appointments/cancel", "id", json_text(item, "id"),
 			    tr(r, "取消", "Cancel"));
 		html(r, "</div>");
 	}
@@ -98,7 +99,7 @@ static void on_offer(struct page_request *r, const PGresult *rows)
 	if (json_object_get(r->kept, "booked_for") != NULL)
 		html(r,
 		     tr(r, "<p class=note>当前预约：%s</p>", "<p class=note>Now booked for %s</p>"),
-		     provider_text(r->kept, "booked_for"));
+		     json_text(r->kept, "booked_for"));
 	if (json_object_get(r->kept, "stores") != NULL) {
 		add_stores(r, r->kept);
 	} else if (booking_add_choices(r, r->kept, "/book")) {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "crm/io/appointment_errors.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/providers/provider.h"
@@ -49,8 +50,8 @@ bool booking_check(struct page_request *r, const PGresult *rows)
 /* `named` has the English name, if there is one. */
 static const char *service_name(const struct page_request *r, const json_t *named, const char *name)
 {
-	return r->is_english && provider_text(named, "name_en")[0] != '\0' ?
-		       provider_text(named, "name_en") :
+	return r->is_english && json_text(named, "name_en")[0] != '\0' ?
+		       json_text(named, "name_en") :
 		       name;
 }
 
@@ -63,12 +64,12 @@ const char *booking_service(const struct page_request *r, const json_t *appointm
 {
 	if (booking_is_time_off(appointment))
 		return tr(r, "休假", "Time off");
-	return service_name(r, appointment, provider_text(appointment, "service"));
+	return service_name(r, appointment, json_text(appointment, "service"));
 }
 
 const char *booking_state(const struct page_request *r, const json_t *appointment)
 {
-	const char *state = provider_text(appointment, "state");
+	const char *state = json_text(appointment, "state");
 
 	if (strcmp(state, "booked") == 0)
 		return tr(r, "已预约", "Booked");
@@ -80,7 +81,7 @@ const char *booking_state(const struct page_request *r, const json_t *appointmen
 
 void booking_add_hidden(struct page_request *r, const json_t *offer, const char *name)
 {
-	html(r, "<input type=hidden name=%s value=\"%s\">", name, provider_text(offer, name));
+	html(r, "<input type=hidden name=%s value=\"%s\">", name, json_text(offer, name));
 }
 
 void booking_add_services(struct page_request *r, const json_t *offer)
@@ -92,8 +93,8 @@ void booking_add_services(struct page_request *r, const json_t *offer)
 	html(r, "<label>%s<select name=service>", tr(r, "项目", "Service"));
 	json_array_foreach(json_object_get(offer, "services"), i, service)
 	{
-		const char *name = provider_text(service, "name");
-		bool is_chosen = strcmp(name, provider_text(offer, "service")) == 0;
+		const char *name = json_text(service, "name");
+		bool is_chosen = strcmp(name, json_text(offer, "service")) == 0;
 
 		if (is_chosen || !is_move)
 			html(r,
@@ -125,8 +126,8 @@ bool booking_add_choices(struct page_request *r, const json_t *offer, const char
 	html(r, "<section><h2>%s</h2><form action=\"%s\">",
 	     html_name(r,
 		       json_object_get(json_object_get(offer, "store_names"),
-				       provider_text(offer, "store")),
-		       provider_text(offer, "store")),
+				       json_text(offer, "store")),
+		       json_text(offer, "store")),
 	     path);
 	booking_add_hidden(r, offer, "id");
 	booking_add_hidden(r, offer, "store");
@@ -136,15 +137,15 @@ bool booking_add_choices(struct page_request *r, const json_t *offer, const char
 	booking_add_resources(r, offer);
 	html(r,
 	     "</select></label><label>%s<input type=date name=day value=\"%s\" min=\"%s\" max=\"%s\"></label>",
-	     tr(r, "日期", "Day"), json_is_array(times) ? provider_text(offer, "day") : "",
-	     provider_text(offer, "first_day"), provider_text(offer, "last_day"));
+	     tr(r, "日期", "Day"), json_is_array(times) ? json_text(offer, "day") : "",
+	     json_text(offer, "first_day"), json_text(offer, "last_day"));
 	html(r, "<button class=minor>%s</button></form></section>",
 	     tr(r, "查看可约时间", "Show free times"));
-	if (strcmp(provider_text(offer, "day"), provider_text(offer, "last_day")) > 0)
+	if (strcmp(json_text(offer, "day"), json_text(offer, "last_day")) > 0)
 		html(r,
 		     tr(r, "<section><p>目前最远可预约到 %s。</section>",
 			"<section><p>For now, you can book up to %s.</section>"),
-		     provider_text(offer, "last_day"));
+		     json_text(offer, "last_day"));
 	else if (json_is_array(times) && json_array_size(times) == 0)
 		html(r, "<section><p>%s</section>",
 		     tr(r, "这一天没有可约时间。请换一天，或不指定员工或房间。",
@@ -163,11 +164,11 @@ void booking_end_form(struct page_request *r, const json_t *offer)
 	html(r,
 	     tr(r, "<button disabled hidden></button><p>点击时间即预约 %s：</p><div class=buttons>",
 		"<button disabled hidden></button><p>Choose a time to book it on %s:</p><div class=buttons>"),
-	     provider_text(offer, "day"));
+	     json_text(offer, "day"));
 	json_array_foreach(json_object_get(offer, "times"), i, time)
 	{
 		const char *clock = json_string_value(time),
-			   *left = provider_text(json_object_get(offer, "seats_left"), clock);
+			   *left = json_text(json_object_get(offer, "seats_left"), clock);
 
 		html(r, "<button class=minor name=time value=\"%s\">%s", clock, clock);
 		if (left[0] != '\0')

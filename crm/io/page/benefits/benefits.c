@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/tier_status.h"
+#include "common/io/json_text.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
 #include "crm/io/page/benefits/promises.h"
@@ -67,7 +68,7 @@ static void add_next_tier(struct page_request *r, const struct offer_reader *m,
 
 static void add_own_tier(struct page_request *r, const struct offer_reader *m, const json_t *page)
 {
-	const char *until = provider_text(page, "tier_until");
+	const char *until = json_text(page, "tier_until");
 
 	html(r, "<section class=\"face %s\"><div class=row><strong class=grow>%s</strong>",
 	     m->n_tiers > 0 ? "gold" : "plain",

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "crm/io/offers/rule_cache.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
@@ -18,7 +19,7 @@
 
 static bool is_kind(const json_t *item, const char *kind)
 {
-	return strcmp(provider_text(item, "kind"), kind) == 0;
+	return strcmp(json_text(item, "kind"), kind) == 0;
 }
 
 /* ---- coupons ---- */
@@ -26,7 +27,7 @@ static bool is_kind(const json_t *item, const char *kind)
 /* NULL: the item is no coupon that can still be used. */
 static const struct rule_def *rule_of(const struct offer_reader *m, const json_t *item)
 {
-	return is_kind(item, "coupons") ? offer_find_coupon(m, provider_text(item, "id")) : NULL;
+	return is_kind(item, "coupons") ? offer_find_coupon(m, json_text(item, "id")) : NULL;
 }
 
 bool coupons_has_ended(const struct page_request *r, const json_t *item)
@@ -44,7 +45,7 @@ static void add_expiry(struct page_request *r, const struct offer_reader *m,
 	char text[DATE_TEXT_BYTES];
 	int32_t own;
 
-	if (date_parse(provider_text(item, "last_day"), &own) == 0 && own < last_day)
+	if (date_parse(json_text(item, "last_day"), &own) == 0 && own < last_day)
 		last_day = own;
 	else if (d->ends_s == PRICING_ALWAYS)
 		return;
@@ -129,11 +130,10 @@ static void add_coupons(struct page_request *r, const struct offer_reader *m, js
 static void add_ended_coupon(struct page_request *r, const json_t *c)
 {
 	const char *name = html_name(r, json_object_get(c, "name"), ""),
-		   *used_on = provider_text(c, "used_on"),
-		   *expired_on = provider_text(c, "expired_on");
+		   *used_on = json_text(c, "used_on"), *expired_on = json_text(c, "expired_on");
 
 	html(r, "<section class=row><b class=grow>%s</b><small>",
-	     strcmp(name, provider_text(c, "id")) != 0 ? name : tr(r, "优惠券", "Coupon"));
+	     strcmp(name, json_text(c, "id")) != 0 ? name : tr(r, "优惠券", "Coupon"));
 	if (used_on[0] != '\0')
 		html(r, tr(r, "%s 已使用", "Used on %s"), used_on);
 	else if (expired_on[0] != '\0')
@@ -171,26 +171,25 @@ static void add_pauses(struct page_request *r, const json_t *page, const json_t 
 	{
 		bool is_free = json_is_true(json_object_get(p, "is_free"));
 
-		if (strcmp(provider_text(p, "id"), provider_text(item, "id")) != 0 ||
-		    strcmp(provider_text(p, "ends_on"), provider_text(item, "last_day")) != 0)
+		if (strcmp(json_text(p, "id"), json_text(item, "id")) != 0 ||
+		    strcmp(json_text(p, "ends_on"), json_text(item, "last_day")) != 0)
 			continue;
 		html(r,
 		     is_free ? tr(r, "<small>%s 已延期 %s 天</small>",
 				  "<small>Extended on %s. Free days: %s</small>") :
 			       tr(r, "<small>%s 至 %s 暂停，有效期已顺延</small>",
 				  "<small>Paused from %s to %s. The last day has moved.</small>"),
-		     provider_text(p, "first_day"),
-		     provider_text(p, is_free ? "days" : "last_day"));
+		     json_text(p, "first_day"), json_text(p, is_free ? "days" : "last_day"));
 	}
 }
 
 static void add_package(struct page_request *r, const json_t *page, const json_t *item)
 {
-	const char *last_day = provider_text(item, "last_day");
+	const char *last_day = json_text(item, "last_day");
 	int64_t sold, left = page_int(item, "uses");
 	char key[128];
 
-	snprintf(key, sizeof(key), "%s %s", provider_text(item, "id"), last_day);
+	snprintf(key, sizeof(key), "%s %s", json_text(item, "id"), last_day);
 	sold = page_int(json_object_get(page, "sold_uses"), key);
 	html(r, "<section class=face><div class=row><b class=grow>%s</b>",
 	     html_name(r, json_object_get(item, "name"), ""));
@@ -223,10 +222,10 @@ static void add_membership(struct page_request *r, const json_t *page, const jso
 	html(r, "<section class=\"face gold\"><b>%s</b>",
 	     html_name(r, json_object_get(item, "name"), ""));
 	html(r, tr(r, "<small>%s 至 %s</small>", "<small>%s to %s</small>"),
-	     provider_text(item, "first_day"), provider_text(item, "last_day"));
+	     json_text(item, "first_day"), json_text(item, "last_day"));
 	add_pauses(r, page, item);
-	offers_add_included(r, provider_text(item, "id"), provider_text(item, "tier"));
-	offers_add_tier_benefits(r, provider_text(item, "tier"), 3);
+	offers_add_included(r, json_text(item, "id"), json_text(item, "tier"));
+	offers_add_tier_benefits(r, json_text(item, "tier"), 3);
 	html(r, "</section>");
 }
 

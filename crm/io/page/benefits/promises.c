@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
@@ -30,7 +31,7 @@ static const json_t *promise_of(const struct page_request *r, const char *trigge
 
 static const char *rule_of(const json_t *terms)
 {
-	return provider_text(json_object_get(terms, "reward"), "coupon");
+	return json_text(json_object_get(terms, "reward"), "coupon");
 }
 
 static bool describe(struct page_request *r, const json_t *terms, struct offer_words *ret)
@@ -201,7 +202,7 @@ void promises_add_referral(struct page_request *r)
 
 static void add_rules(struct page_request *r, const json_t *terms)
 {
-	const char *last_day = provider_text(terms, "ends");
+	const char *last_day = json_text(terms, "ends");
 
 	html(r, "<section><h2>%s</h2><ul><li>", tr(r, "活动规则", "How you get the coupon"));
 	add_condition(r, terms);

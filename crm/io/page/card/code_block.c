@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "common/core/member_code.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/common/html.h"
@@ -140,7 +141,7 @@ void code_block_add(struct page_request *r, const json_t *page)
 
 	if (account_parse(r->account, id) < 0)
 		return;
-	if (member_code_parse(provider_text(r->member_code, "code"), &code) < 0)
+	if (member_code_parse(json_text(r->member_code, "code"), &code) < 0)
 		code = member_code_of(MEMBER_CODE_PAY, id, crm_wall_ms() / 1000);
 	member_code_format(&code, text);
 	html(r, "<div class=code>");

@@ -3,6 +3,7 @@
  *
  *   GET /forgot-pin ──> POST /forgot-pin ──SMS──> POST /forgot-pin/code ──> the code with 98 */
 #include "common/core/member_code.h"
+#include "common/io/json_text.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/card/code_block.h"
 #include "crm/io/page/profile/codes.h"
@@ -97,7 +98,7 @@ void page_send_pin_sms(struct page_request *r)
 
 static void on_code(struct page_request *r, json_t *answer)
 {
-	const char *code = provider_text(answer, "code");
+	const char *code = json_text(answer, "code");
 
 	if (pass_drop_if_ended(r, answer) ||
 	    !page_is_digits(code, MEMBER_CODE_DIGITS, MEMBER_CODE_DIGITS)) {

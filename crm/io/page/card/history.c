@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/words.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
@@ -44,8 +45,8 @@ static enum filter filter_of(const struct page_request *r)
 /* A cancellation counts as its order. */
 static bool is_kind(const json_t *item, const char *kind)
 {
-	return strcmp(provider_text(item, "kind"), kind) == 0 ||
-	       strcmp(provider_text(item, "cancelled_kind"), kind) == 0;
+	return strcmp(json_text(item, "kind"), kind) == 0 ||
+	       strcmp(json_text(item, "cancelled_kind"), kind) == 0;
 }
 
 static bool passes(const json_t *item, enum filter f)
@@ -77,7 +78,7 @@ static const char *rule_name_of(const struct page_request *r, const json_t *obje
 {
 	const char *name = name_of(r, object, field);
 
-	return strcmp(name, provider_text(object, field)) != 0 ? name : fallback;
+	return strcmp(name, json_text(object, field)) != 0 ? name : fallback;
 }
 
 /* ---- a receipt ---- */
@@ -97,8 +98,8 @@ static void add_articles(struct page_request *r, const json_t *item, const json_
 		const json_t *line = json_array_get(lines, (size_t)i);
 
 		html(r, "<p><span>%s × %s%s</span> <span>%s</span>", name_of(r, line, "sku"),
-		     offer_number(page_int(line, "qty"), 1000).text,
-		     provider_text(line, "qty_unit"), html_yuan(line, "shelf").text);
+		     offer_number(page_int(line, "qty"), 1000).text, json_text(line, "qty_unit"),
+		     html_yuan(line, "shelf").text);
 	}
 	if (i < n)
 		html(r, tr(r, "<p>另有 %s 项商品", "<p>And %s more"), offer_number(n - i, 1).text);
@@ -136,7 +137,7 @@ static void add_receipt(struct page_request *r, const json_t *item, const json_t
 	add_discounts(r, json_object_get(receipt, "discounts"));
 	json_array_foreach(json_object_get(receipt, "tenders"), i, tender)
 	{
-		const char *type = provider_text(tender, "tender");
+		const char *type = json_text(tender, "tender");
 		bool is_use = page_int(item, "uses") != 0 && passes(item, FILTER_SALES) &&
 			      strcmp(type, "stored_value") == 0;
 
@@ -148,11 +149,11 @@ static void add_receipt(struct page_request *r, const json_t *item, const json_t
 	}
 	if (bonus != 0 && passes(item, FILTER_TOP_UPS) && page_int(item, "uses") == 0)
 		add_line(r, tr(r, "赠送金", "Bonus"), bonus, true);
-	if (provider_text(item, "of")[0] != '\0')
+	if (json_text(item, "of")[0] != '\0')
 		html(r, "<p><span>%s</span> <span>%s</span>",
-		     tr(r, "原单小票号", "Original receipt"), provider_text(item, "of"));
+		     tr(r, "原单小票号", "Original receipt"), json_text(item, "of"));
 	html(r, "<hr><p><small>%s %s</small><a class=more href=\"/tickets?txn=%s\">%s</a></div>",
-	     tr(r, "小票号", "Receipt"), provider_text(item, "txn"), provider_text(item, "txn"),
+	     tr(r, "小票号", "Receipt"), json_text(item, "txn"), json_text(item, "txn"),
 	     tr(r, "对此单有疑问", "Ask about it"));
 }
 
@@ -190,7 +191,7 @@ static const char *kind_word(const struct page_request *r, const char *kind)
 static void add_title(struct page_request *r, const json_t *item)
 {
 	static const char *const named[] = { "package", "membership", "sku", "redeemed", "tier" };
-	const char *kind = provider_text(item, "kind"), *what = kind_word(r, kind),
+	const char *kind = json_text(item, "kind"), *what = kind_word(r, kind),
 		   *name = rule_name_of(r, item, "coupon", "");
 
 	if (page_int(item, "uses") != 0 && strcmp(kind, "top_up") == 0)
@@ -199,8 +200,8 @@ static void add_title(struct page_request *r, const json_t *item)
 		what = tr(r, "退次卡", "Package cancelled");
 	else if (json_is_true(json_object_get(item, "is_check_in")))
 		what = word("order", "check_in", !r->is_english);
-	else if (provider_text(item, "action")[0] != '\0')
-		what = word("card_change", provider_text(item, "action"), !r->is_english);
+	else if (json_text(item, "action")[0] != '\0')
+		what = word("card_change", json_text(item, "action"), !r->is_english);
 	for (size_t i = 0; i < sizeof(named) / sizeof(named[0]) && name[0] == '\0'; i++)
 		name = name_of(r, item, named[i]);
 	if (name[0] == '\0' && strcmp(kind, "tier_changed") == 0)
@@ -267,7 +268,7 @@ static void add_activity(struct page_request *r, const json_t *item)
 	html(r, "<span class=grow>");
 	add_title(r, item);
 	html(r, "<small%s>%s%s%s</small></span>", receipt != NULL ? " class=more" : "",
-	     provider_text(item, "local_time"), store[0] != '\0' ? " · " : "", store);
+	     json_text(item, "local_time"), store[0] != '\0' ? " · " : "", store);
 	add_sum(r, item);
 	if (receipt == NULL) {
 		html(r, "</div>");
@@ -293,7 +294,7 @@ static void add_endings(struct page_request *r, json_t *endings)
 	json_array_foreach(endings, i, ending)
 	{
 		html(r, tr(r, "<div><dt>有效期至 %s<dd>", "<div><dt>Valid until %s<dd>"),
-		     provider_text(ending, "last_day"));
+		     json_text(ending, "last_day"));
 		if (page_int(ending, "amount") != 0)
 			html(r, "%s</div>", html_yuan(ending, "amount").text);
 		else
@@ -346,7 +347,7 @@ static bool fits(const struct page_request *r, const json_t *item)
 /* Returns the cursor of the next page, or "". */
 static const char *add_activities(struct page_request *r, json_t *items)
 {
-	const char *next = provider_text(r->kept, "next"), *month = NULL;
+	const char *next = json_text(r->kept, "next"), *month = NULL;
 	json_t *item;
 	size_t i;
 
@@ -355,13 +356,13 @@ static const char *add_activities(struct page_request *r, json_t *items)
 		if (!passes(item, filter_of(r)))
 			continue;
 		if (month != NULL && !fits(r, item)) {
-			next = provider_text(item, "cursor");
+			next = json_text(item, "cursor");
 			break;
 		}
-		if (month == NULL || strcmp(month, provider_text(item, "month")) != 0) {
+		if (month == NULL || strcmp(month, json_text(item, "month")) != 0) {
 			if (month != NULL)
 				html(r, "</section>");
-			month = provider_text(item, "month");
+			month = json_text(item, "month");
 			add_month(r, month);
 		}
 		add_activity(r, item);

@@ -2,6 +2,7 @@
  * the chain has not set up. `kept` is the result of their statement. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/card/code_block.h"
@@ -43,7 +44,7 @@ static void keep_name(struct page_request *r, const json_t *record)
 
 	if (!json_is_object(record))
 		return;
-	snprintf(r->name, sizeof(r->name), "%s", provider_text(record, "name"));
+	snprintf(r->name, sizeof(r->name), "%s", json_text(record, "name"));
 	snprintf(plain, sizeof(plain), "%s%s", name_prefix(r).text, r->name);
 	note_encrypt(plain, hex);
 	snprintf(header, sizeof(header),
@@ -133,13 +134,13 @@ static void add_pause(struct page_request *r, const json_t *item)
 	html_icon(r, ICON_CROWN);
 	html(r, "<span class=grow><b>%s</b>", html_name(r, json_object_get(item, "name"), ""));
 	html(r, tr(r, "<small>暂停至 %s，有效期已顺延</small>", "<small>Paused until %s</small>"),
-	     provider_text(item, "paused_until"));
+	     json_text(item, "paused_until"));
 	html(r, "</span></a></section>");
 }
 
 static void add_face(struct page_request *r)
 {
-	bool has_tier = provider_text(r->kept, "tier")[0] != '\0';
+	bool has_tier = json_text(r->kept, "tier")[0] != '\0';
 	const char *no_tier = find_paused(r) != NULL ? tr(r, "暂停中", "Paused") :
 						       tr(r, "普通会员", "Member");
 
@@ -161,7 +162,7 @@ static struct html_number count_uses(const struct page_request *r, const char *k
 
 	json_array_foreach(json_object_get(r->kept, "items"), i, item)
 	{
-		if (strcmp(provider_text(item, "kind"), kind) == 0 && !has(item, "is_over") &&
+		if (strcmp(json_text(item, "kind"), kind) == 0 && !has(item, "is_over") &&
 		    !coupons_has_ended(r, item))
 			uses += json_integer_value(json_object_get(item, "uses"));
 	}
@@ -379,7 +380,7 @@ static void add_cancellations(struct page_request *r)
 		      tr(r, "退卡退款", "Cancellations and refunds"), NULL);
 	json_array_foreach(json_object_get(r->kept, "packages"), i, package)
 	{
-		snprintf(path, sizeof(path), "/cancel?id=%s", provider_text(package, "lot"));
+		snprintf(path, sizeof(path), "/cancel?id=%s", json_text(package, "lot"));
 		html_link_row(r, path, ICON_COUPON, tr(r, "退次卡", "Cancel a package"),
 			      html_name(r, json_object_get(package, "name"), ""));
 	}

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/till/rules.h"
+#include "common/io/json_text.h"
 #include "common/io/pin.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
@@ -66,7 +67,7 @@ void pass_drop(struct page_request *r)
 
 static bool has_result(const json_t *answer, const char *result)
 {
-	return strcmp(provider_text(answer, "result"), result) == 0;
+	return strcmp(json_text(answer, "result"), result) == 0;
 }
 
 bool pass_drop_if_ended(struct page_request *r, const json_t *answer)
@@ -167,8 +168,7 @@ static void on_uncounted(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
 	if (has_result(r->kept, "ok")) {
-		set_cookie(r, contact_key_hash("pass", r->account).hex,
-			   provider_text(r->kept, "pass"),
+		set_cookie(r, contact_key_hash("pass", r->account).hex, json_text(r->kept, "pass"),
 			   json_integer_value(json_object_get(r->kept, "max_age_s")));
 		page_redirect(r, "/");
 	} else if (has_result(r->kept, "pin_locked")) {

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/providers/provider.h"
 
@@ -190,7 +191,7 @@ void html_consent_checkbox(struct page_request *r, bool is_required)
 
 	html(r, "<label class=choice><input type=checkbox name=consent value=yes %s%s>%s</label>",
 	     page_has(r, "consent", "yes") ? "checked " : "", is_required ? "required" : "",
-	     provider_text(consent, "text"));
+	     json_text(consent, "text"));
 	json_decref(consent);
 }
 
@@ -219,8 +220,8 @@ struct html_number html_fen(json_int_t fen)
 
 const char *html_name(const struct page_request *r, const json_t *name, const char *fallback)
 {
-	const char *own = provider_text(name, tr(r, "zh", "en")),
-		   *other = provider_text(name, tr(r, "en", "zh"));
+	const char *own = json_text(name, tr(r, "zh", "en")),
+		   *other = json_text(name, tr(r, "en", "zh"));
 
 	if (own[0] != '\0')
 		return own;

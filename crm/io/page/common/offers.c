@@ -5,6 +5,7 @@
 #include "common/core/till/included.h"
 #include "common/core/till/package.h"
 #include "common/core/till/top_up_limits.h"
+#include "common/io/json_text.h"
 #include "crm/io/offers/rule_cache.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
@@ -51,8 +52,8 @@ struct offer_reader offers_reader(const struct page_request *r)
 	struct offer_reader m = {
 		.rules = rule_cache_rules(),
 		.stores = rule_cache_stores(),
-		.account_type = provider_text(r->offer_reader, "account_type"),
-		.store = provider_text(r->offer_reader, "store"),
+		.account_type = json_text(r->offer_reader, "account_type"),
+		.store = json_text(r->offer_reader, "store"),
 		.has_bought = json_is_true(json_object_get(r->offer_reader, "has_bought")),
 		.is_english = r->is_english,
 		.now_s = page_int(r->offer_reader, "now_s"),
@@ -172,7 +173,7 @@ void offers_add_top_up_banner(struct page_request *r, const json_t *page)
 static void add_amount(struct page_request *r, const json_t *step, bool is_chosen)
 {
 	const json_t *gives = json_object_get(step, "gives");
-	const char *tier = provider_text(gives, "tier");
+	const char *tier = json_text(gives, "tier");
 	json_int_t paid = page_int(step, "paid"), bonus = page_int(gives, "bonus");
 	struct offer_reader m = offers_reader(r);
 
@@ -200,7 +201,7 @@ static void add_earliest_expiry(struct page_request *r, const json_t *steps)
 	const char *earliest = NULL;
 
 	for (size_t i = 0; i < json_array_size(steps); i++) {
-		const char *day = provider_text(json_array_get(steps, i), "bonus_expires");
+		const char *day = json_text(json_array_get(steps, i), "bonus_expires");
 
 		if (day[0] != '\0' && (earliest == NULL || strcmp(day, earliest) < 0))
 			earliest = day;
@@ -310,11 +311,11 @@ void offers_add_package_terms(struct page_request *r, const char *id)
 static void begin_item(struct page_request *r, const json_t *item, enum html_icon icon)
 {
 	struct offer_reader m = offers_reader(r);
-	const char *id = provider_text(item, "id"), *name = offer_name(&m, "rule", id);
+	const char *id = json_text(item, "id"), *name = offer_name(&m, "rule", id);
 
 	html(r, "<button class=\"row more\">");
 	html_disc(r, icon, "");
-	html(r, "<span class=grow><b>%s</b>", name != id ? name : provider_text(item, "name"));
+	html(r, "<span class=grow><b>%s</b>", name != id ? name : json_text(item, "name"));
 }
 
 static void end_item(struct page_request *r, const json_t *item)
@@ -334,9 +335,9 @@ void offers_add_packages(struct page_request *r, const json_t *packages)
 		html_begin_form(r, "/top-up");
 		html(r,
 		     "<input type=hidden name=amount value=%s><input type=hidden name=package value=\"%s\">",
-		     offer_number(page_int(p, "price"), 100).text, provider_text(p, "id"));
+		     offer_number(page_int(p, "price"), 100).text, json_text(p, "id"));
 		begin_item(r, p, ICON_COUPON);
-		offers_add_package_terms(r, provider_text(p, "id"));
+		offers_add_package_terms(r, json_text(p, "id"));
 		end_item(r, p);
 	}
 	html(r, "</section>");
@@ -378,16 +379,16 @@ void offers_add_plans(struct page_request *r, const json_t *plans)
 		const json_t *p = json_array_get(plans, i);
 
 		html_begin_form(r, "/membership");
-		html(r, "<input type=hidden name=plan value=\"%s\">", provider_text(p, "id"));
+		html(r, "<input type=hidden name=plan value=\"%s\">", json_text(p, "id"));
 		begin_item(r, p, ICON_CROWN);
 		html(r,
 		     tr(r, "<small>%s %s %s · 不自动续费</small>",
 			"<small>%s for %s %s · does not renew by itself</small>"),
-		     offer_name(&m, "tier", provider_text(p, "tier")),
+		     offer_name(&m, "tier", json_text(p, "tier")),
 		     html_count(p, page_int(p, "days") > 0 ? "days" : "months").text,
 		     unit_of_plan(r, p));
-		offers_add_included(r, provider_text(p, "id"), provider_text(p, "tier"));
-		offers_add_tier_benefits(r, provider_text(p, "tier"), 3);
+		offers_add_included(r, json_text(p, "id"), json_text(p, "tier"));
+		offers_add_tier_benefits(r, json_text(p, "tier"), 3);
 		end_item(r, p);
 	}
 	html(r, "</section>");

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/time_zone.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
@@ -27,7 +28,7 @@ static bool is_package(const json_t *item)
 
 static const char *id_of(const json_t *item)
 {
-	return provider_text(item, is_package(item) ? "lot" : "txn");
+	return json_text(item, is_package(item) ? "lot" : "txn");
 }
 
 /* Shows that we have offered this member this amount for this item. The same offer always has the same token, so it is
@@ -69,10 +70,10 @@ static size_t add_items(struct page_request *r, json_t *items, size_t n)
 				 html_count(item, "uses_left").text);
 		else
 			snprintf(note, sizeof(note), tr(r, "至 %s", "until %s"),
-				 provider_text(item, "last_day"));
+				 json_text(item, "last_day"));
 		snprintf(path, sizeof(path), "/cancel?id=%s", id_of(item));
 		html_link_row(r, path, is_package(item) ? ICON_COUPON : ICON_CROWN,
-			      provider_text(item, "name"), note);
+			      json_text(item, "name"), note);
 	}
 	return n;
 }
@@ -104,7 +105,7 @@ void page_list_cancellations(struct page_request *r)
 static void refuse(struct page_request *r, const struct http_result *result, const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
-	const char *code = provider_text(error, "code");
+	const char *code = json_text(error, "code");
 	char why[256];
 
 	if (result->status < 400 || result->status >= 500 || result->status == 401 ||
@@ -113,7 +114,7 @@ static void refuse(struct page_request *r, const struct http_result *result, con
 		return;
 	}
 	if (strcmp(code, "amount_differs") == 0 || strcmp(code, "refund_exceeds_sale") == 0 ||
-	    strcmp(provider_text(error, "param"), "amount") == 0)
+	    strcmp(json_text(error, "param"), "amount") == 0)
 		page_set_error(
 			r, 409, "可退金额已有变化，本次未退款。请重新查看后再确认。",
 			"The refund has changed, so we have cancelled nothing. Please look at it again.");
@@ -122,7 +123,7 @@ static void refuse(struct page_request *r, const struct http_result *result, con
 			r, 409, "相关门店暂未联网，本次未退款。请稍后再试，或联系客服。",
 			"A store that is involved is offline, so we have cancelled nothing. Try again later.");
 	else if (strcmp(code, "limit_exceeded") == 0 ||
-		 strcmp(provider_text(error, "param"), "to") == 0)
+		 strcmp(json_text(error, "param"), "to") == 0)
 		page_set_error(
 			r, 409,
 			"这笔退款不能存入卡内余额，本次未退款。请到售卡门店办理，或联系客服。",
@@ -167,7 +168,7 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 							  "Cancel the paid period for a refund"));
 		html(r, "</section>");
 	}
-	reply_with_links(r, provider_text(r->kept, "name"));
+	reply_with_links(r, json_text(r->kept, "name"));
 }
 
 static void add_refund(struct page_request *r, const json_t *quote, const char *field)
@@ -202,14 +203,14 @@ static void on_quote(void *ctx, const struct http_result *result)
 		refuse(r, result, quote);
 	} else {
 		int32_t first;
-		bool has_begun = date_parse(provider_text(r->kept, "first_day"), &first) < 0 ||
+		bool has_begun = date_parse(json_text(r->kept, "first_day"), &first) < 0 ||
 				 first <= time_zone_day(crm_wall_ms());
 
 		add_refund(r, quote, "amount");
 		if (has_begun)
 			html_row(r, tr(r, "将失去的等级", "Tier that you lose"),
-				 provider_text(r->kept, "tier_name"));
-		html_row(r, tr(r, "原有效期至", "Paid until"), provider_text(r->kept, "last_day"));
+				 json_text(r->kept, "tier_name"));
+		html_row(r, tr(r, "原有效期至", "Paid until"), json_text(r->kept, "last_day"));
 		html_row(r, tr(r, "扣回的积分", "Points that you lose"),
 			 html_count(quote, "points_clawed_back").text);
 		html(r, "</dl><p><small>%s</small></p></section>",
@@ -241,7 +242,7 @@ static void show_transferred(struct page_request *r)
 		"购买人用余额支付的部分先退为赠送金，以那笔充值的赠送金为限。",
 		"This was transferred to you. Write to our support, who refund it to you. What the "
 		"buyer's balance paid returns as bonus first, up to the bonus of its top-up."));
-	reply_with_links(r, provider_text(r->kept, "name"));
+	reply_with_links(r, json_text(r->kept, "name"));
 }
 
 /* ONLINE's business day may differ from HQ's, so a membership's amount comes from ONLINE. */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/core/till/coupon.h"
+#include "common/io/json_text.h"
 #include "common/io/pin.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/online/membership_order.h"
@@ -199,9 +200,9 @@ static bool read_order(struct page_request *r, const char *tender)
 static struct membership_order order_of(const struct page_request *r)
 {
 	return (struct membership_order){ .account = r->account,
-					  .plan = provider_text(r->kept, "plan"),
+					  .plan = json_text(r->kept, "plan"),
 					  .terms = json_object_get(r->kept, "terms"),
-					  .tender = provider_text(r->kept, "tender"),
+					  .tender = json_text(r->kept, "tender"),
 					  .price = json_integer_value(
 						  json_object_get(r->kept, "paid")) };
 }
@@ -222,8 +223,8 @@ static void add_period(struct page_request *r, const json_t *answer)
 	const json_t *m = json_object_get(answer, "membership");
 
 	html(r, "<section><strong>%s</strong><dl>", html_yuan(answer, "payable").text);
-	html_row(r, tr(r, "开始日期", "First day"), provider_text(m, "first_day"));
-	html_row(r, tr(r, "有效期至", "Last day"), provider_text(m, "last_day"));
+	html_row(r, tr(r, "开始日期", "First day"), json_text(m, "first_day"));
+	html_row(r, tr(r, "有效期至", "Last day"), json_text(m, "last_day"));
 	html(r, "</dl>");
 }
 
@@ -231,7 +232,7 @@ static void begin_order(struct page_request *r, const char *path, const json_t *
 {
 	html_begin_form(r, path);
 	html(r, "<input type=hidden name=plan value=\"%s\"><input type=hidden name=price value=%s>",
-	     provider_text(r->kept, "plan"), html_count(answer, "payable").text);
+	     json_text(r->kept, "plan"), html_count(answer, "payable").text);
 	top_up_add_terms(r, answer);
 }
 
@@ -246,8 +247,8 @@ static void on_quote(struct page_request *r, json_t *answer)
 		return;
 	}
 	html(r, "<section class=\"face gold\"><h2>%s</h2>",
-	     offer_name(&m, "rule", provider_text(r->kept, "plan")));
-	offers_add_tier_benefits(r, provider_text(json_object_get(answer, "membership"), "tier"),
+	     offer_name(&m, "rule", json_text(r->kept, "plan")));
+	offers_add_tier_benefits(r, json_text(json_object_get(answer, "membership"), "tier"),
 				 OFFER_BENEFITS_MAX);
 	html(r, "</section>");
 	if (json_is_true(json_object_get(answer, "is_tier_earned")))
@@ -373,7 +374,7 @@ void page_show_claim(struct page_request *r)
 
 static void on_claimed(struct page_request *r, json_t *answer)
 {
-	const char *last_day = provider_text(json_object_get(answer, "coupon"), "last_day");
+	const char *last_day = json_text(json_object_get(answer, "coupon"), "last_day");
 
 	html(r, "<section><p role=status>%s</p>",
 	     tr(r, "优惠券已放入您的账户。", "The coupon is in your account."));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "crm/core/renewal.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
@@ -73,7 +74,7 @@ static enum gateway_offer judge_method(const struct page_request *r, const struc
 	if (m->name == NULL || top_up_needs_phone(r, m->name) ||
 	    (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)))
 		return GATEWAY_NOT_SET_UP;
-	return renewal_settings_offers(r->d, m->name, provider_text(offer, "plan"),
+	return renewal_settings_offers(r->d, m->name, json_text(offer, "plan"),
 				       number_of(offer, "price"));
 }
 
@@ -108,7 +109,7 @@ static char *terms(const struct page_request *r)
 		   "You get a notice at least %d days before each charge. "
 		   "You can cancel at any time on this page, in one step, and keep the "
 		   "period that you have paid. A higher price needs your new consent."),
-		provider_text(offer, "name"), html_yuan(offer, "price").text,
+		json_text(offer, "name"), html_yuan(offer, "price").text,
 		html_count(offer, "months").text, day,
 		(int)config_int(r->d->config, "crm", "renewal_notice_days"));
 }
@@ -116,7 +117,7 @@ static char *terms(const struct page_request *r)
 /* Two plans may have the same name and terms. */
 static struct contact_hash offer_token(const struct page_request *r, const char *its_terms)
 {
-	char *text = provider_format("%s %s", provider_text(offer_of(r), "plan"), its_terms);
+	char *text = provider_format("%s %s", json_text(offer_of(r), "plan"), its_terms);
 	struct contact_hash token = contact_key_hash("terms", text);
 
 	free(text);
@@ -166,19 +167,19 @@ static const char *failure_text(const struct page_request *r, const char *code)
 /* Returns whether it makes a new subscription needless. */
 static bool add_subscription(struct page_request *r, const json_t *s)
 {
-	const struct method *m = find_method(provider_text(s, "method"));
+	const struct method *m = find_method(json_text(s, "method"));
 	const json_t *offer = offer_of(r);
 	bool is_on_sale = json_is_true(json_object_get(s, "is_on_sale")); /* with the agreed tier */
-	bool is_for_offer = is_on_sale && gateway_has(s, "plan", provider_text(offer, "plan"));
+	bool is_for_offer = is_on_sale && gateway_has(s, "plan", json_text(offer, "plan"));
 	bool has_risen = is_for_offer && (number_of(offer, "price") > number_of(s, "price") ||
 					  number_of(offer, "months") != number_of(s, "months"));
 
-	html(r, "<section><h2>%s</h2><dl>", provider_text(s, "name"));
+	html(r, "<section><h2>%s</h2><dl>", json_text(s, "name"));
 	html_row(r, tr(r, "自动续费", "Renewal"), tr(r, "已开通", "switched on"));
 	html_row(r, tr(r, "约定价格", "Agreed price"), html_yuan(s, "price").text);
 	html_row(r, tr(r, "扣款方式", "Payment method"), tr(r, m->zh, m->en));
-	if (provider_text(s, "due_on")[0] != '\0' && !has_risen && is_on_sale)
-		html_row(r, tr(r, "下次扣款日", "Next charge"), provider_text(s, "due_on"));
+	if (json_text(s, "due_on")[0] != '\0' && !has_risen && is_on_sale)
+		html_row(r, tr(r, "下次扣款日", "Next charge"), json_text(s, "due_on"));
 	html(r, "</dl>");
 	if (!is_on_sale)
 		html(r, "<p>%s</p>",
@@ -189,8 +190,8 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 		     tr(r, "价格已上调，或续期时长有变化。在您重新同意之前，我们不会扣款。",
 			"The price has risen, or the period has changed. We charge nothing until you agree."));
 	else if (json_is_string(json_object_get(s, "failure")))
-		html(r, "<p>%s</p>", failure_text(r, provider_text(s, "failure")));
-	html_button(r, "/renewal/cancel", "id", provider_text(s, "id"),
+		html(r, "<p>%s</p>", failure_text(r, json_text(s, "failure")));
+	html_button(r, "/renewal/cancel", "id", json_text(s, "id"),
 		    tr(r, "取消自动续费", "Cancel the renewal"));
 	html(r, "<p><small>%s</small></p></section>",
 	     tr(r, "取消后不再扣款，已付费的期限继续有效，不会退款。",
@@ -237,7 +238,7 @@ static void show(struct page_request *r)
 	json_array_foreach(items, i, s)
 	{
 		if (gateway_has(s, "state", "active")) {
-			json_t *offer = select_offer_of_plan(r, provider_text(s, "plan"));
+			json_t *offer = select_offer_of_plan(r, json_text(s, "plan"));
 
 			has_any = true;
 			if (add_subscription(r, s))
@@ -295,9 +296,9 @@ static void sign(struct page_request *r)
 	char *back =
 		provider_format("%s/renewal", config_string(r->d->config, "crm", "public_url"));
 	const json_t *offer = offer_of(r);
-	const struct gateway_agreement agreement = { .code = provider_text(r->kept, "id"),
+	const struct gateway_agreement agreement = { .code = json_text(r->kept, "id"),
 						     .id = "",
-						     .plan = provider_text(offer, "plan"),
+						     .plan = json_text(offer, "plan"),
 						     .display_name = name,
 						     .months = (int)number_of(offer, "months"),
 						     .day = renewal_alipay_day(first_day(r)) };
@@ -339,8 +340,8 @@ static void record_consent(struct page_request *r)
 	page_query_on(
 		r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)", 10,
 		(const char *const[]){
-			provider_text(r->kept, "id"), r->account_hex, provider_text(offer, "plan"),
-			r->text, find_method(r->text)->is_gateway ? r->gateway->merchant : NULL,
+			json_text(r->kept, "id"), r->account_hex, json_text(offer, "plan"), r->text,
+			find_method(r->text)->is_gateway ? r->gateway->merchant : NULL,
 			html_count(offer, "price").text, text, day,
 			config_text(r->d->config, "crm", "renewal_notice_days"), r->now },
 		on_subscribed);
@@ -424,9 +425,9 @@ static void cancel(struct page_request *r)
 
 	json_array_foreach(json_object_get(r->kept, "items"), i, s)
 	{
-		if (!page_has(r, "id", provider_text(s, "id")))
+		if (!page_has(r, "id", json_text(s, "id")))
 			continue;
-		if (renewal_cancel(r->d, provider_text(s, "id"), NULL, on_cancelled, r) < 0)
+		if (renewal_cancel(r->d, json_text(s, "id"), NULL, on_cancelled, r) < 0)
 			page_fail(r, "the cancellation cannot be written");
 		return;
 	}

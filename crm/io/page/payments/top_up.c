@@ -11,6 +11,7 @@
 
 #include "common/core/till/rules.h"
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
@@ -246,12 +247,12 @@ static void on_payer(struct page_request *r, json_t *answer)
 {
 	char header[256];
 
-	if (!is_openid(provider_text(answer, "openid"))) {
+	if (!is_openid(json_text(answer, "openid"))) {
 		refuse_browser(r);
 		return;
 	}
 	snprintf(header, sizeof(header), "payer=%s; Path=/; HttpOnly; SameSite=Lax",
-		 provider_text(answer, "openid"));
+		 json_text(answer, "openid"));
 	http_reply_header(r->req, "Set-Cookie", header);
 	page_redirect(r, r->route->path);
 }
@@ -283,9 +284,9 @@ void page_show_offers(struct page_request *r)
 
 static void on_quote(struct page_request *r, json_t *answer)
 {
-	const char *package = provider_text(r->kept, "package"),
-		   *last_day = provider_text(answer, "bonus_expires"),
-		   *tier = provider_text(json_object_get(answer, "gives"), "tier");
+	const char *package = json_text(r->kept, "package"),
+		   *last_day = json_text(answer, "bonus_expires"),
+		   *tier = json_text(json_object_get(answer, "gives"), "tier");
 	struct offer_reader m = offers_reader(r);
 
 	html(r, "<section><strong>%s</strong><p>", html_yuan(answer, "paid").text);
@@ -343,7 +344,7 @@ void page_quote_top_up(struct page_request *r)
 /* The page's policy lets no form lead to another site, so the member follows a link. WeChat Pay checks its referrer. */
 static void show_start(struct page_request *r, const char *url, const char *arguments)
 {
-	const char *go = tr(r, "去支付", "Pay now"), *number = provider_text(r->kept, "order_no");
+	const char *go = tr(r, "去支付", "Pay now"), *number = json_text(r->kept, "order_no");
 	bool is_h5 = url != NULL && gateway_has(r->kept, "tender", "wechat");
 
 	html(r, "<section><strong>%s</strong><p>%s</p>", html_yuan(r->kept, "paid").text,
@@ -377,7 +378,7 @@ static char *result_url(const struct page_request *r)
 {
 	return provider_format("%s/payment?number=%s",
 			       config_string(r->d->config, "crm", "public_url"),
-			       provider_text(r->kept, "order_no"));
+			       json_text(r->kept, "order_no"));
 }
 
 static void on_wechat_order(void *ctx, const struct http_result *answer)
@@ -405,10 +406,10 @@ static void create_order(struct page_request *r, const struct gateway *g)
 	char address[HTTP_ADDRESS_BYTES], attachment[129], *back = result_url(r);
 	char *notify = provider_format("%s" CALLBACK_PATH "%s",
 				       config_string(r->d->config, "crm", "public_url"), g->name);
-	const char *plan = provider_text(r->kept, "plan");
+	const char *plan = json_text(r->kept, "plan");
 	struct gateway_stamp stamp = gateway_client_stamp();
 	struct gateway_order order = {
-		.number = provider_text(r->kept, "order_no"),
+		.number = json_text(r->kept, "order_no"),
 		.amount = json_integer_value(json_object_get(r->kept, "paid")),
 		.subject = json_object_get(r->kept, "package") != NULL ? "购买次卡" : "会员卡充值",
 		.attachment = attachment,
@@ -421,7 +422,7 @@ static void create_order(struct page_request *r, const struct gateway *g)
 	if (plan[0] != '\0')
 		order.subject = "付费会员";
 	snprintf(attachment, sizeof(attachment), "%s%s%s%s", plan[0] != '\0' ? "M" : "",
-		 r->account_hex, plan, provider_text(r->kept, "package"));
+		 r->account_hex, plan, json_text(r->kept, "package"));
 	order.address = page_client_address(r, address);
 	if (g->protocol == &wechat_pay_protocol) {
 		gateway_client_call(r->d, g, GATEWAY_CREATE, &order, on_wechat_order, r);
@@ -452,7 +453,7 @@ void top_up_start_payment(struct page_request *r, json_t *quote)
 {
 	char number[PAYMENT_NUMBER_BYTES], *terms;
 
-	r->gateway = gateway_client_find(r->d, provider_text(r->kept, "tender"));
+	r->gateway = gateway_client_find(r->d, json_text(r->kept, "tender"));
 	if (r->gateway == NULL) {
 		page_fail(r, "the gateway has just been removed");
 		return;
@@ -464,10 +465,10 @@ void top_up_start_payment(struct page_request *r, json_t *quote)
 		r,
 		"SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6, nullif($7, ''), $8, $9)",
 		9,
-		(const char *const[]){
-			number, provider_text(r->kept, "tender"), r->account_hex,
-			html_count(r->kept, "paid").text, provider_text(r->kept, "package"), r->now,
-			provider_text(r->kept, "plan"), terms, r->gateway->merchant },
+		(const char *const[]){ number, json_text(r->kept, "tender"), r->account_hex,
+				       html_count(r->kept, "paid").text,
+				       json_text(r->kept, "package"), r->now,
+				       json_text(r->kept, "plan"), terms, r->gateway->merchant },
 		on_created);
 	free(terms);
 }
@@ -530,8 +531,7 @@ static void add_payment(struct page_request *r, const json_t *p)
 {
 	html(r,
 	     "<div class=row><span class=grow><b>%s</b><small>%s</small><small>%s %s</small></span>",
-	     state_word(r, p), provider_text(p, "at"), tr(r, "单号", "No."),
-	     provider_text(p, "number"));
+	     state_word(r, p), json_text(p, "at"), tr(r, "单号", "No."), json_text(p, "number"));
 	html(r, "<b class=sum>%s", html_yuan(p, "amount").text);
 	if (gateway_has(p, "state", "credited") && page_int(p, "bonus") > 0)
 		html(r,

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/recipient.h"
 #include "crm/io/page/common/html.h"
@@ -39,7 +40,7 @@ static void add_class(struct page_request *r, const char *class, bool is_on)
 static bool has_consent(const struct page_request *r)
 {
 	const json_t *consent = json_object_get(r->kept, "consent");
-	const char *until = provider_text(consent, "until");
+	const char *until = json_text(consent, "until");
 
 	return consent != NULL && (until[0] == '\0' || strncmp(until, r->now, strlen(until)) >= 0);
 }
@@ -60,7 +61,7 @@ static void on_opt_outs(struct page_request *r, const PGresult *rows)
 /* `answer` is HQ's about the member, or NULL. */
 static void read_opt_outs(struct page_request *r, const json_t *answer)
 {
-	const char *mail = provider_text(r->kept, "email");
+	const char *mail = json_text(r->kept, "email");
 	char *former = provider_dump(recipient_former_hashes(answer));
 
 	page_query(r, opt_outs_sql, 4,
@@ -96,7 +97,7 @@ void page_show_messages(struct page_request *r)
 static void lift(struct page_request *r, json_t *answer)
 {
 	const char *class = page_has(r, "on", "marketing") ? "marketing" : "service",
-		   *mail = provider_text(json_object_get(answer, "member"), "email");
+		   *mail = json_text(json_object_get(answer, "member"), "email");
 
 	if (page_lift_opt_outs(r, class) &&
 	    (mail[0] == '\0' || page_note_opt_out(r, mail, class, true)))

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/member/privacy_notice.h"
 #include "common/io/xalloc.h"
 #include "crm/io/page/common/html.h"
@@ -48,13 +49,13 @@ void notice_add_field(struct page_request *r)
 static void show(struct page_request *r, const PGresult *rows)
 {
 	json_t *notice = privacy_notice_load(pg_text(rows, 0, 0));
-	char *text = xstrdup(provider_text(notice, tr(r, "zh", "en"))), *rest;
+	char *text = xstrdup(json_text(notice, tr(r, "zh", "en"))), *rest;
 
 	r->notice_version = (uint32_t)page_int(notice, "version");
 	html(r,
 	     tr(r, "<section><p><small>%s · 第 %s 版 %s</small>",
 		"<section><p><small>%s · Version %s %s</small>"),
-	     r->d->chain_name, version_of(r).text, provider_text(notice, "published_on"));
+	     r->d->chain_name, version_of(r).text, json_text(notice, "published_on"));
 	for (char *line = strtok_r(text, "\r\n", &rest); line != NULL;
 	     line = strtok_r(NULL, "\r\n", &rest)) {
 		if (strncmp(line, "# ", 2) == 0)

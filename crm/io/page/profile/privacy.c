@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/routes.h"
@@ -55,7 +56,7 @@ static void hide_others(json_t *value)
 	json_t *item;
 
 	for (size_t i = json_array_size(value); i-- > 0;) {
-		if (strcmp(provider_text(json_array_get(value, i), "kind"), "not_my_account") == 0)
+		if (strcmp(json_text(json_array_get(value, i), "kind"), "not_my_account") == 0)
 			(void)json_array_remove(value, i);
 		else
 			hide_others(json_array_get(value, i));

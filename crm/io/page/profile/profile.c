@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/member/member_age.h"
 #include "common/io/xalloc.h"
 #include "crm/io/clock.h"
@@ -22,11 +23,11 @@
 
 void profile_add_fields(struct page_request *r, const json_t *record)
 {
-	html_field(r, "name", tr(r, "姓名", "Name"), provider_text(record, "name"),
+	html_field(r, "name", tr(r, "姓名", "Name"), json_text(record, "name"),
 		   tr(r, NAME_FIELD " placeholder=怎么称呼您",
 		      NAME_FIELD " placeholder='Your name'"));
 	html_field(r, "birthday", tr(r, "生日（选填）", "Birthday (optional)"),
-		   provider_text(record, "birthday"), "type=date min=1900-01-01 autocomplete=bday");
+		   json_text(record, "birthday"), "type=date min=1900-01-01 autocomplete=bday");
 }
 
 json_t *profile_read_fields(struct page_request *r)
@@ -48,7 +49,7 @@ json_t *profile_read_fields(struct page_request *r)
 
 bool profile_is_child(const json_t *record)
 {
-	return member_is_child(provider_text(record, "birthday"), crm_wall_ms());
+	return member_is_child(json_text(record, "birthday"), crm_wall_ms());
 }
 
 /* ---- the page ---- */
@@ -140,7 +141,7 @@ static void show(struct page_request *r, json_t *answer)
 		     html_count(record, "notice_version").text);
 	html(r, "</section>");
 	if (channels_is_configured("mail"))
-		add_mail(r, provider_text(record, "email"));
+		add_mail(r, json_text(record, "email"));
 	add_wechat(r, json_object_get(record, "wechat") != NULL);
 	page_reply(r, tr(r, "个人资料", "Profile"));
 }
@@ -177,8 +178,8 @@ static void on_birthday_counted(struct page_request *r, const PGresult *rows)
 
 static void on_earlier_profile(struct page_request *r, json_t *answer)
 {
-	const char *before = provider_text(json_object_get(answer, "member"), "birthday"),
-		   *birthday = provider_text(r->kept, "birthday");
+	const char *before = json_text(json_object_get(answer, "member"), "birthday"),
+		   *birthday = json_text(r->kept, "birthday");
 
 	if (r->error == NULL && strcmp(birthday, before) != 0 &&
 	    (profile_is_child(r->kept) || profile_is_child(json_object_get(answer, "member"))))
@@ -342,9 +343,9 @@ void profile_read_openid(struct page_request *r, page_answer_handler *next)
 
 static void link_wechat(struct page_request *r, json_t *answer)
 {
-	if (provider_text(answer, "openid")[0] != '\0') {
-		r->kept = json_pack("{s:s}", "wechat", provider_text(answer, "openid"));
-		wechat_link(r, provider_text(answer, "openid"), save_kept);
+	if (json_text(answer, "openid")[0] != '\0') {
+		r->kept = json_pack("{s:s}", "wechat", json_text(answer, "openid"));
+		wechat_link(r, json_text(answer, "openid"), save_kept);
 		return;
 	}
 	page_set_error(r, 400, "未能绑定微信，请在微信中打开本页后重试。",

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/profile/profile.h"
@@ -46,7 +47,7 @@ static void on_member(struct page_request *r, json_t *answer)
 	const json_t *record = json_object_get(answer, "member");
 
 	if (!json_equal(json_object_get(record, "wechat"), r->kept) ||
-	    member_phone_parse(provider_text(record, "phone"), r->phone) < 0) {
+	    member_phone_parse(json_text(record, "phone"), r->phone) < 0) {
 		give_up(r);
 		return;
 	}
@@ -73,7 +74,7 @@ static void on_link_found(struct page_request *r, const PGresult *rows)
 
 static void on_openid(struct page_request *r, json_t *answer)
 {
-	const char *openid = provider_text(answer, "openid");
+	const char *openid = json_text(answer, "openid");
 
 	if (openid[0] == '\0') {
 		give_up(r);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/words.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/hq_client.h"
@@ -118,7 +119,7 @@ void page_admit_reception(struct page_request *r)
 
 const char *reception_get(const struct page_request *r, const char *field)
 {
-	return provider_text(r->kept, field);
+	return json_text(r->kept, field);
 }
 
 const char *reception_query_day(const struct page_request *r)
@@ -173,9 +174,9 @@ void reception_add_names(struct page_request *r, const PGresult *rows, page_answ
 	{
 		if (has_account(item) && json_array_size(accounts) < NAMES_MAX)
 			(void)json_array_append(accounts, json_object_get(item, "account"));
-		if (provider_text(item, "text")[0] != '\0')
+		if (json_text(item, "text")[0] != '\0')
 			(void)json_object_set_new(item, "text",
-						  note_decrypt(provider_text(item, "text")));
+						  note_decrypt(json_text(item, "text")));
 	}
 	(void)json_object_set_new(r->kept, "page", page);
 	r->on_answer = next;
@@ -189,10 +190,10 @@ void reception_add_names(struct page_request *r, const PGresult *rows, page_answ
 
 void reception_add_member(struct page_request *r, const json_t *item)
 {
-	const struct word *stage = word_find("stage", provider_text(item, "stage"));
-	const char *name = provider_text(item, "name"), *tags = provider_text(item, "tags");
+	const struct word *stage = word_find("stage", json_text(item, "stage"));
+	const char *name = json_text(item, "name"), *tags = json_text(item, "tags");
 
-	html(r, "<p><a href=\"/reception/member?member=%s\">%s</a>", provider_text(item, "member"),
+	html(r, "<p><a href=\"/reception/member?member=%s\">%s</a>", json_text(item, "member"),
 	     name[0] != '\0' ? name : tr(r, "会员", "Member"));
 	if (stage != NULL)
 		html(r, " · %s", tr(r, stage->zh, stage->en));

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "crm/io/page/appointments/booking.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/reception/reception.h"
@@ -79,8 +80,8 @@ static bool is_time_chosen(const json_t *offer)
 
 static void add_form_for_time(struct page_request *r, json_t *offer)
 {
-	html(r, "<section><h2>%s · %s %s</h2>", provider_text(offer, "resource"),
-	     provider_text(offer, "day"), provider_text(offer, "time"));
+	html(r, "<section><h2>%s · %s %s</h2>", json_text(offer, "resource"),
+	     json_text(offer, "day"), json_text(offer, "time"));
 	html_begin_form(r, "/reception/book");
 	booking_add_hidden(r, offer, "resource");
 	booking_add_hidden(r, offer, "day");
@@ -100,7 +101,7 @@ static void add_form_with_times(struct page_request *r, const json_t *offer)
 		html(r,
 		     tr(r, "<p class=note>当前预约：%s。改动请告知顾客。</p>",
 			"<p class=note>Now booked for %s. Let the customer know of the change.</p>"),
-		     provider_text(offer, "booked_for"));
+		     json_text(offer, "booked_for"));
 	else if (json_object_get(offer, "time") != NULL && r->error == NULL)
 		html(r, "<p class=note>%s</p>",
 		     tr(r, "这个时间排不下任何项目，请另选时间。",
@@ -205,7 +206,7 @@ static void on_found(struct page_request *r, json_t *answer)
 	}
 	if (json_array_size(items) == 0) {
 		book_walk_in(r);
-	} else if (account_parse(provider_text(chosen, "account"), id) < 0) {
+	} else if (account_parse(json_text(chosen, "account"), id) < 0) {
 		(void)json_object_set_new(r->kept, "needs_card", json_true());
 		refuse_booking(
 			r, 400, "请填写正确的卡号后四位，以确定是哪个账户。",
@@ -251,7 +252,7 @@ static void on_resources(struct page_request *r, const PGresult *rows)
 	     tr(r, "员工或房间", "Employee or room"));
 	booking_add_resources(r, offer);
 	html(r, "</select></label><div class=buttons>");
-	html_field(r, "day", tr(r, "开始日期", "First day"), provider_text(offer, "day"),
+	html_field(r, "day", tr(r, "开始日期", "First day"), json_text(offer, "day"),
 		   "type=date required");
 	add_field(r, "time", tr(r, "时间（选填）", "From (optional)"), "type=time");
 	html(r, "</div><div class=buttons>");

@@ -2,6 +2,7 @@
  * schema/service/crm_day_table.sql lays the table out. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/appointments/booking.h"
 #include "crm/io/page/common/html.h"
@@ -19,7 +20,7 @@ static bool has(const json_t *object, const char *field)
 
 static bool is_in_state(const json_t *item, const char *state)
 {
-	return strcmp(provider_text(item, "state"), state) == 0;
+	return strcmp(json_text(item, "state"), state) == 0;
 }
 
 /* ---- the counter ---- */
@@ -74,10 +75,10 @@ static void add_counter_link(struct page_request *r, const json_t *item)
 	static const char *const names[] = { "account", "service", "sku", "resource", NULL };
 
 	html(r, "<a class=button target=counter href=\"%s/#/sell?appointment=%s",
-	     reception_get(r, "counter"), provider_text(item, "id"));
+	     reception_get(r, "counter"), json_text(item, "id"));
 	for (const char *const *name = names; *name != NULL; name++) {
-		if (provider_text(item, *name)[0] != '\0')
-			html_argument(r, *name, provider_text(item, *name));
+		if (json_text(item, *name)[0] != '\0')
+			html_argument(r, *name, json_text(item, *name));
 	}
 	html(r, "\">%s</a>", tr(r, "开单", "Charge"));
 }
@@ -90,7 +91,7 @@ void reception_add_next_step(struct page_request *r, const json_t *item)
 		add_counter_link(r, item);
 	else if (is_in_state(item, "booked") && has(item, "is_due") && !booking_is_time_off(item))
 		html(r, "<button class=minor form=arrival name=id value=\"%s\">%s</button>",
-		     provider_text(item, "id"), tr(r, "到店", "Is here"));
+		     json_text(item, "id"), tr(r, "到店", "Is here"));
 }
 
 void reception_add_arrival_form(struct page_request *r, const char *back)
@@ -104,7 +105,7 @@ void reception_add_arrival_form(struct page_request *r, const char *back)
 void reception_add_short_name(struct page_request *r, const json_t *item)
 {
 	bool is_member = json_is_string(json_object_get(item, "account"));
-	const char *text = provider_text(item, is_member ? "name" : "text");
+	const char *text = json_text(item, is_member ? "name" : "text");
 	size_t len = strcspn(text, "+0123456789");
 	char name[SHORT_NAME_BYTES] = "";
 
@@ -123,10 +124,10 @@ void reception_add_short_name(struct page_request *r, const json_t *item)
 static void begin_taken(struct page_request *r, const json_t *page, const json_t *cell,
 			const char *class)
 {
-	const char *id = provider_text(cell, "id"), *named = reception_query_number(r, "id");
+	const char *id = json_text(cell, "id"), *named = reception_query_number(r, "id");
 
 	html(r, " class=\"taken %s\"><div><a href=\"/reception/list?day=%s&amp;id=%s\"%s>", class,
-	     provider_text(page, "day"), id,
+	     json_text(page, "day"), id,
 	     named != NULL && strcmp(named, id) == 0 ? " autofocus" : "");
 }
 
@@ -135,7 +136,7 @@ static void add_time_off(struct page_request *r, const json_t *page, const json_
 {
 	begin_taken(r, page, cell, "off");
 	html(r, "<b>%s</b><small>%s</small></a></div>", booking_service(r, item),
-	     provider_text(item, "time"));
+	     json_text(item, "time"));
 }
 
 static void add_appointment(struct page_request *r, const json_t *page, const json_t *cell,
@@ -144,11 +145,11 @@ static void add_appointment(struct page_request *r, const json_t *page, const js
 	bool is_late = is_in_state(item, "booked") && has(item, "has_begun");
 	const char *state = is_in_state(item, "booked") ? "" : booking_state(r, item);
 
-	begin_taken(r, page, cell, is_late ? "late" : provider_text(item, "state"));
+	begin_taken(r, page, cell, is_late ? "late" : json_text(item, "state"));
 	html(r, "<b>");
 	reception_add_short_name(r, item);
 	html(r, "</b> %s<small>%s %s%s</small></a>", booking_service(r, item),
-	     provider_text(item, "time"),
+	     json_text(item, "time"),
 	     json_is_string(json_object_get(item, "account")) ? "" : tr(r, "散客 ", "Walk-in "),
 	     is_late ? tr(r, "未到", "Late") : state);
 	reception_add_next_step(r, item);
@@ -158,8 +159,8 @@ static void add_appointment(struct page_request *r, const json_t *page, const js
 static void add_booking_address(struct page_request *r, const json_t *page, const json_t *cell,
 				const char *time)
 {
-	html(r, "href=\"/reception/book?day=%s&amp;time=%s", provider_text(page, "day"), time);
-	html_argument(r, "resource", provider_text(cell, "resource"));
+	html(r, "href=\"/reception/book?day=%s&amp;time=%s", json_text(page, "day"), time);
+	html_argument(r, "resource", json_text(cell, "resource"));
 	html(r, "\"");
 }
 
@@ -192,7 +193,7 @@ static void add_cell(struct page_request *r, const json_t *page, const json_t *c
 	} else if (page_int(cell, "n_taken") > 0) {
 		add_class(r, page, cell, time);
 	} else if (has(cell, "is_free") && json_object_get(cell, "time") != NULL) {
-		time = provider_text(cell, "time");
+		time = json_text(cell, "time");
 		html(r, "><a ");
 		add_booking_address(r, page, cell, time);
 		html(r, ">+ %s</a>", time);
@@ -203,7 +204,7 @@ static void add_cell(struct page_request *r, const json_t *page, const json_t *c
 
 static void add_row(struct page_request *r, const json_t *page, const json_t *row)
 {
-	const char *time = provider_text(row, "time");
+	const char *time = json_text(row, "time");
 	json_t *cell;
 	size_t i;
 
@@ -227,7 +228,7 @@ static void add_table(struct page_request *r, const json_t *page)
 	json_array_foreach(json_object_get(page, "columns"), i, column)
 	{
 		html(r, tr(r, "<th>%s<small>%s 个预约</small>", "<th>%s<small>%s booked</small>"),
-		     provider_text(column, "name"), html_count(column, "n_booked").text);
+		     json_text(column, "name"), html_count(column, "n_booked").text);
 	}
 	html(r, "<tbody>");
 	json_array_foreach(json_object_get(page, "rows"), i, row)
@@ -244,15 +245,15 @@ static void add_tools(struct page_request *r, const json_t *page)
 						   { "周二", "Tue" }, { "周三", "Wed" },
 						   { "周四", "Thu" }, { "周五", "Fri" },
 						   { "周六", "Sat" } };
-	const char *day = provider_text(page, "day");
+	const char *day = json_text(page, "day");
 
 	html(r,
 	     "<div class=\"chips tools\"><form action=/reception>"
 	     "<a href=\"/reception?day=%s\" aria-label=\"%s\">‹</a>"
 	     "<input type=date name=day value=\"%s\" aria-label=\"%s\"><button class=minor>%s</button>"
 	     "<a href=\"/reception?day=%s\" aria-label=\"%s\">›</a></form>",
-	     provider_text(page, "day_before"), tr(r, "前一天", "The day before"), day,
-	     tr(r, "日期", "Day"), tr(r, "查看", "Show"), provider_text(page, "day_after"),
+	     json_text(page, "day_before"), tr(r, "前一天", "The day before"), day,
+	     tr(r, "日期", "Day"), tr(r, "查看", "Show"), json_text(page, "day_after"),
 	     tr(r, "后一天", "The day after"));
 	html(r,
 	     "<a href=/reception>%s</a><a href=\"/reception/list?day=%s\">%s</a>"
@@ -269,12 +270,12 @@ static void show_day(struct page_request *r, json_t *page)
 {
 	offer_counter(r);
 	add_tools(r, page);
-	if (provider_text(page, "conflict_days")[0] != '\0')
+	if (json_text(page, "conflict_days")[0] != '\0')
 		html(r,
 		     tr(r, "<p class=note>以下日期有预约与现在的预约设置冲突，请联系顾客：%s</p>",
 			"<p class=note>On these days, appointments no longer fit the calendar. "
 			"Call the customers: %s</p>"),
-		     provider_text(page, "conflict_days"));
+		     json_text(page, "conflict_days"));
 	if (json_array_size(json_object_get(page, "columns")) > 0)
 		add_table(r, page);
 	else

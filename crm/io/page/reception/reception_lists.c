@@ -1,6 +1,7 @@
 /* The reception page's lists: a day's appointments, the follow-ups and the tickets. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/appointment_errors.h"
 #include "crm/io/note_key.h"
 #include "crm/io/page/appointments/booking.h"
@@ -23,10 +24,10 @@ static void end_list(struct page_request *r, const json_t *page, const char *pat
 {
 	if (json_array_size(json_object_get(page, "items")) == 0)
 		html(r, "<section><p>%s</section>", tr(r, "暂无记录。", "There are none."));
-	if (provider_text(page, "next")[0] != '\0')
+	if (json_text(page, "next")[0] != '\0')
 		html(r, "<p><a href=\"%s?day=%s&amp;id=%s&amp;skip=%s\">%s</a></p>", path,
-		     provider_text(page, "day"), provider_text(page, "id"),
-		     provider_text(page, "next"), tr(r, "下一页还有", "More on the next page"));
+		     json_text(page, "day"), json_text(page, "id"), json_text(page, "next"),
+		     tr(r, "下一页还有", "More on the next page"));
 	reception_reply(r, title);
 }
 
@@ -35,7 +36,7 @@ static void end_list(struct page_request *r, const json_t *page, const char *pat
 static void add_mark(struct page_request *r, const json_t *item, const char *state,
 		     const char *condition, const char *label)
 {
-	if (strcmp(state, provider_text(item, "state")) != 0 &&
+	if (strcmp(state, json_text(item, "state")) != 0 &&
 	    !json_is_false(json_object_get(item, condition)))
 		html(r, "<option value=%s>%s", state, label);
 }
@@ -48,14 +49,13 @@ static void begin_mark(struct page_request *r, const char *back)
 
 static void add_time_off(struct page_request *r, const json_t *item)
 {
-	html(r, "<section><h2>%s · %s</h2><p>%s %s</p>", provider_text(item, "time"),
-	     booking_service(r, item), provider_text(item, "resource"),
-	     provider_text(item, "text"));
+	html(r, "<section><h2>%s · %s</h2><p>%s %s</p>", json_text(item, "time"),
+	     booking_service(r, item), json_text(item, "resource"), json_text(item, "text"));
 	begin_mark(r, "table");
 	html(r,
 	     "<input type=hidden name=state value=cancelled>"
 	     "<button class=minor name=id value=\"%s\">%s</button></form></section>",
-	     provider_text(item, "id"), tr(r, "撤销休假", "Take the time off back"));
+	     json_text(item, "id"), tr(r, "撤销休假", "Take the time off back"));
 }
 
 /* A cancellation is final, so each mark but an arrival takes a choice and a click. */
@@ -63,9 +63,9 @@ static void add_actions(struct page_request *r, const json_t *item, const char *
 {
 	html(r, "<p class=buttons>");
 	reception_add_next_step(r, item);
-	if (strcmp(provider_text(item, "state"), "booked") == 0)
+	if (strcmp(json_text(item, "state"), "booked") == 0)
 		html(r, "<a class=\"button minor\" href=\"/reception/book?id=%s\">%s</a>",
-		     provider_text(item, "id"), tr(r, "改期或换人", "Move"));
+		     json_text(item, "id"), tr(r, "改期或换人", "Move"));
 	html(r, "</p>");
 	begin_mark(r, back);
 	html(r,
@@ -76,21 +76,21 @@ static void add_actions(struct page_request *r, const json_t *item, const char *
 	add_mark(r, item, "booked", "", tr(r, "撤回登记", "Undo the mark"));
 	add_mark(r, item, "cancelled", "", tr(r, "取消预约", "Cancelled"));
 	html(r, "</select><button class=minor name=id value=\"%s\">%s</button></div></form>",
-	     provider_text(item, "id"), tr(r, "登记", "Mark"));
+	     json_text(item, "id"), tr(r, "登记", "Mark"));
 }
 
 static void add_appointment(struct page_request *r, const json_t *item, const json_t *page)
 {
 	html(r, "<section><h2>%s %s · %s</h2><p>%s · %s</p>",
-	     json_object_get(page, "day") == NULL ? provider_text(item, "day") : "",
-	     provider_text(item, "time"), booking_state(r, item), booking_service(r, item),
-	     provider_text(item, "resource"));
+	     json_object_get(page, "day") == NULL ? json_text(item, "day") : "",
+	     json_text(item, "time"), booking_state(r, item), booking_service(r, item),
+	     json_text(item, "resource"));
 	if (json_object_get(item, "member") != NULL)
 		reception_add_member(r, item);
 	else
-		html(r, "<p>%s · %s</p>", tr(r, "散客", "Walk-in"), provider_text(item, "text"));
-	if (strcmp(provider_text(item, "state"), "cancelled") != 0)
-		add_actions(r, item, provider_text(page, "id"));
+		html(r, "<p>%s · %s</p>", tr(r, "散客", "Walk-in"), json_text(item, "text"));
+	if (strcmp(json_text(item, "state"), "cancelled") != 0)
+		add_actions(r, item, json_text(page, "id"));
 	html(r, "</section>");
 }
 
@@ -106,13 +106,13 @@ void reception_add_appointments(struct page_request *r, const json_t *page)
 		else
 			add_appointment(r, item, page);
 	}
-	reception_add_arrival_form(r, provider_text(page, "id"));
+	reception_add_arrival_form(r, json_text(page, "id"));
 }
 
 static void show_day(struct page_request *r, json_t *page)
 {
 	html(r, "<p class=chips><a class=back href=\"/reception?day=%s&amp;id=%s\">‹ %s</a></p>",
-	     provider_text(page, "day"), provider_text(page, "id"), provider_text(page, "day"));
+	     json_text(page, "day"), json_text(page, "id"), json_text(page, "day"));
 	reception_add_appointments(r, page);
 	end_list(r, page, "/reception/list", tr(r, "预约", "Appointments"));
 }
@@ -139,15 +139,14 @@ static void print_day(struct page_request *r, json_t *page)
 	     tr(r, "登记", "Mark"));
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		html(r, "<tr><td>%s<td>%s · %s<td>", provider_text(item, "time"),
-		     booking_service(r, item), provider_text(item, "resource"));
+		html(r, "<tr><td>%s<td>%s · %s<td>", json_text(item, "time"),
+		     booking_service(r, item), json_text(item, "resource"));
 		reception_add_short_name(r, item);
 		html(r, "<td>%s",
-		     strcmp(provider_text(item, "state"), "booked") == 0 ? "" :
-									   booking_state(r, item));
+		     strcmp(json_text(item, "state"), "booked") == 0 ? "" : booking_state(r, item));
 	}
 	html(r, "</table>");
-	end_list(r, page, "/reception/print", provider_text(page, "day"));
+	end_list(r, page, "/reception/print", json_text(page, "day"));
 }
 
 static void on_day_to_print(struct page_request *r, const PGresult *rows)
@@ -195,12 +194,12 @@ static void add_fact(struct page_request *r, const char *label, const char *text
 static void add_call_facts(struct page_request *r, const json_t *item)
 {
 	html(r, "<ul>");
-	add_fact(r, tr(r, "最近到店：", "Last visit: "), provider_text(item, "last_visit"));
-	add_fact(r, tr(r, "余额：¥", "Balance: ¥"), provider_text(item, "balance"));
-	add_fact(r, tr(r, "活动赠送金：¥", "Offer: a bonus of ¥"), provider_text(item, "bonus"));
-	add_fact(r, tr(r, "活动赠送积分：", "Offer, in points: "), provider_text(item, "points"));
+	add_fact(r, tr(r, "最近到店：", "Last visit: "), json_text(item, "last_visit"));
+	add_fact(r, tr(r, "余额：¥", "Balance: ¥"), json_text(item, "balance"));
+	add_fact(r, tr(r, "活动赠送金：¥", "Offer: a bonus of ¥"), json_text(item, "bonus"));
+	add_fact(r, tr(r, "活动赠送积分：", "Offer, in points: "), json_text(item, "points"));
 	add_fact(r, tr(r, "活动优惠券：", "Offer: the coupon "),
-		 provider_text(json_object_get(item, "coupon"), tr(r, "zh", "en")));
+		 json_text(json_object_get(item, "coupon"), tr(r, "zh", "en")));
 	html(r, "</ul>");
 }
 
@@ -211,15 +210,15 @@ static void show_follow_ups(struct page_request *r, json_t *page)
 
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		const char *campaign = provider_text(item, "campaign");
+		const char *campaign = json_text(item, "campaign");
 
-		html(r, "<section><h2>%s</h2>", provider_text(item, "day"));
+		html(r, "<section><h2>%s</h2>", json_text(item, "day"));
 		reception_add_member(r, item);
 		html(r, "<p>%s%s%s</p>",
 		     campaign[0] != '\0' ? tr(r, "营销活动：", "Campaign: ") : "", campaign,
-		     provider_text(item, "text"));
+		     json_text(item, "text"));
 		add_call_facts(r, item);
-		html_button(r, "/reception/close", "id", provider_text(item, "id"),
+		html_button(r, "/reception/close", "id", json_text(item, "id"),
 			    tr(r, "完成回访", "Done"));
 		html(r, "</section>");
 	}
@@ -253,12 +252,12 @@ static void show_tickets(struct page_request *r, json_t *page)
 
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		html(r, "<section><h2>%s · %s</h2>", provider_text(item, "day"),
-		     strcmp(provider_text(item, "state"), "open") == 0 ?
+		html(r, "<section><h2>%s · %s</h2>", json_text(item, "day"),
+		     strcmp(json_text(item, "state"), "open") == 0 ?
 			     tr(r, "待客服回复", "Waits for support") :
 			     tr(r, "客服已回复", "Support has answered"));
 		reception_add_member(r, item);
-		html(r, "<p>%s</p></section>", provider_text(item, "text"));
+		html(r, "<p>%s</p></section>", json_text(item, "text"));
 	}
 	end_list(r, page, "/reception/tickets", tr(r, "工单", "Tickets"));
 }

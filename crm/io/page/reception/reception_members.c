@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/json_text.h"
 #include "common/io/time_zone.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/note_key.h"
@@ -68,8 +69,8 @@ static void show_member(struct page_request *r, json_t *page)
 	for (size_t i = 1; i < json_array_size(items); i++) {
 		const json_t *note = json_array_get(items, i);
 
-		html(r, "<section><p>%s<small>%s %s</small></section>", provider_text(note, "text"),
-		     provider_text(note, "day"), provider_text(note, "by"));
+		html(r, "<section><p>%s<small>%s %s</small></section>", json_text(note, "text"),
+		     json_text(note, "day"), json_text(note, "by"));
 	}
 	reception_reply(r, tr(r, "会员", "Member"));
 }
@@ -90,8 +91,8 @@ static void on_revealed(void *ctx, const struct http_result *result)
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
 	struct page_request *r = ctx;
 
-	snprintf(r->text, sizeof(r->text), "%s", provider_text(answer, "phone"));
-	if (strcmp(provider_text(json_object_get(answer, "error"), "code"), "quota_exceeded") == 0)
+	snprintf(r->text, sizeof(r->text), "%s", json_text(answer, "phone"));
+	if (strcmp(json_text(json_object_get(answer, "error"), "code"), "quota_exceeded") == 0)
 		page_set_error(r, 429, "本店今天查看手机号的次数已用完，请联系总部。",
 			       "This store has used up today's quota of phone numbers. Call HQ.");
 	else if (result->status != 200)

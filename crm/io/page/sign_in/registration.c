@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/json_text.h"
 #include "common/io/pin.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
@@ -80,12 +81,12 @@ static void on_signed_in(struct page_request *r, const PGresult *rows)
 static void on_opened(void *ctx, const struct http_result *result)
 {
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
-	const char *code = provider_text(json_object_get(answer, "error"), "code");
+	const char *code = json_text(json_object_get(answer, "error"), "code");
 	char why[256];
 	uint8_t id[ACCOUNT_ID_BYTES];
 	struct page_request *r = ctx;
 
-	if (account_parse(provider_text(answer, "account"), id) == 0) {
+	if (account_parse(json_text(answer, "account"), id) == 0) {
 		FAULT_POINT("crm.page_after_opening");
 		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 		page_sign_in(r, r->account_hex, on_signed_in);

@@ -6,6 +6,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "common/io/pin.h"
 #include "crm/io/hq_client.h"
@@ -183,7 +184,7 @@ static const char *account_hex(const json_t *item, char ret[2 * ACCOUNT_ID_BYTES
 {
 	uint8_t id[ACCOUNT_ID_BYTES];
 
-	if (account_parse(provider_text(item, "account"), id) < 0)
+	if (account_parse(json_text(item, "account"), id) < 0)
 		return "";
 	return sodium_bin2hex(ret, 2 * ACCOUNT_ID_BYTES + 1, id, sizeof(id));
 }
@@ -199,7 +200,7 @@ static void on_accounts_found(struct page_request *r, json_t *answer)
 		(void)json_array_append_new(
 			found,
 			json_pack("{s:s, s:s+}", "account", account_hex(item, hex), "pair", "\\x",
-				  contact_pair_hash(r->phone, provider_text(item, "account")).hex));
+				  contact_pair_hash(r->phone, json_text(item, "account")).hex));
 	}
 	text = provider_dump(found);
 	page_query(r, accounts_sql, 3,
@@ -370,7 +371,7 @@ static void on_compared(void *ctx, const struct http_result *result)
 	} else if (item == NULL) {
 		log_wrong_proof(r, json_object_get(answer, "items"));
 	} else if (send_records_note_opt_out(contact_pair_hash(r->phone,
-							       provider_text(item, "account")),
+							       json_text(item, "account")),
 					     "account", "lift") < 0) {
 		page_fail(r, "the opt-out cannot be written");
 	} else {

@@ -1,6 +1,7 @@
 /* A member's feedback and complaints, and support's replies. */
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
@@ -26,7 +27,7 @@ static const struct {
 static const char *word(const struct page_request *r, const json_t *ticket, const char *field)
 {
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-		if (strcmp(words[i].code, provider_text(ticket, field)) == 0)
+		if (strcmp(words[i].code, json_text(ticket, field)) == 0)
 			return tr(r, words[i].zh, words[i].en);
 	}
 	return "";
@@ -87,9 +88,8 @@ static void add_form(struct page_request *r, json_t *stores)
 	add_option(r, "store", "", tr(r, "不针对某家门店", "No particular store"));
 	json_array_foreach(stores, i, store)
 	{
-		add_option(r, "store", provider_text(store, "code"),
-			   html_name(r, json_object_get(store, "names"),
-				     provider_text(store, "code")));
+		add_option(r, "store", json_text(store, "code"),
+			   html_name(r, json_object_get(store, "names"), json_text(store, "code")));
 	}
 	html(r, "</select></label>");
 	add_text_area(r, tr(r, "内容", "Your message"));
@@ -115,7 +115,7 @@ static void on_tickets(struct page_request *r, const PGresult *rows)
 		     "<a class=\"row more\" href=\"/ticket?id=%s\">"
 		     "<span class=grow>%s<small>%s</small></span><small>%s</small></a>",
 		     html_count(ticket, "id").text, word(r, ticket, "kind"),
-		     provider_text(ticket, "opened_on"), word(r, ticket, "state"));
+		     json_text(ticket, "opened_on"), word(r, ticket, "state"));
 	}
 	if (tickets != NULL)
 		html(r, "</section>");
@@ -193,10 +193,10 @@ static void on_ticket(struct page_request *r, const PGresult *rows)
 		html(r, "<li><span><small>%s · %s</small>%s</span>",
 		     json_is_true(json_object_get(message, "is_own")) ? tr(r, "我", "You") :
 									tr(r, "客服", "Support"),
-		     provider_text(message, "at"), provider_text(message, "text"));
+		     json_text(message, "at"), json_text(message, "text"));
 	}
 	html(r, "</ul></section>");
-	if (strcmp(provider_text(r->kept, "state"), "closed") != 0) {
+	if (strcmp(json_text(r->kept, "state"), "closed") != 0) {
 		html(r, "<section>");
 		html_begin_form(r, "/ticket");
 		html(r, "<input type=hidden name=id value=\"%s\">", r->text);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/member/member_age.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
@@ -49,7 +50,7 @@ static void check_without_card(struct command_reader *r)
 	if (r->member == NULL)
 		body_refuse(top, "card_no", CODE_MISSING_FIELD, "不登记会员时必须填写",
 			    "is needed, unless there is a member");
-	else if (member_text(r->member, "phone")[0] == '\0')
+	else if (json_text(r->member, "phone")[0] == '\0')
 		body_refuse(top, "member.phone", CODE_MISSING_FIELD, "无卡会员须有手机号和密码",
 			    "a member without card_no needs a phone number and a PIN");
 	else if (r->pin[0] == '\0')
