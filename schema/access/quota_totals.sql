@@ -46,7 +46,8 @@ LANGUAGE sql STABLE AS $$
 	SELECT 'unverifiable', sum(t.amount)
 	FROM trib.day_total t
 	WHERE t.store = node AND t.business_day = day AND t.unit = 1 AND t.tender = 7 -- tender 7 other
-		AND t.kind IN (2, 3, 7, 8, 22) -- 7 reversal_refund, 8 reversal_refund_top_up
+		AND t.kind = ANY (trib.total_kind_nos('top_up', 'sale', 'reversal_refund', 'reversal_refund_top_up',
+			'top_up_without_bonus'))
 $$;
 
 -- Returns the points debt that a range of booked entries has left, by business day. It has a row for each day of the
@@ -58,10 +59,10 @@ CREATE OR REPLACE FUNCTION trib.points_debt_left(
 RETURNS TABLE (day date, debt numeric)
 LANGUAGE sql STABLE AS $$
 	SELECT j.business_day,
-		sum(CASE WHEN j.kind && '{37, 38, 51}' THEN (
+		sum(CASE WHEN j.kind && trib.kind_nos('refund', 'refund_top_up', 'reversal') THEN (
 			SELECT sum(greatest(trib.sint_of(e.bytes, 16), 0))
 			FROM unnest(j.kind, j.bytes) WITH ORDINALITY e(kind, bytes, n)
-			WHERE e.kind IN (37, 38, 51)
+			WHERE e.kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'reversal'))
 				AND j.first_seq + e.n - 1 BETWEEN from_seq AND to_seq
 				AND (position('\x8001' IN e.bytes) > 0 OR position('\x8081' IN e.bytes) > 0)
 				AND trib.is_booked(node, of_incarnation, j.first_seq + e.n - 1)
@@ -84,7 +85,7 @@ RETURNS TABLE (seller integer, credit numeric)
 LANGUAGE sql STABLE AS $$
 	WITH refund AS MATERIALIZED (
 		SELECT trib.field_of(j.bytes[p], 37) AS body
-		FROM trib.journal j, unnest(array_positions(j.kind, 37::smallint)) p
+		FROM trib.journal j, unnest(array_positions(j.kind, trib.kind_no('refund'))) p
 		WHERE j.store = node AND j.incarnation = of_incarnation
 			AND j.first_seq BETWEEN from_seq - 511 AND to_seq
 			AND j.first_seq + p - 1 BETWEEN from_seq AND to_seq

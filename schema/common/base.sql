@@ -155,20 +155,57 @@ $$;
 
 -- The names that reports show for stored numbers.
 --
--- trib.write_names() generates trib.kind_name(), trib.total_kind_name() and trib.ledger_account_name() from the tables
--- trib.kind, trib.total_kind and trib.ledger_account. To add such a name, insert a row in a migration.
+-- trib.write_names() generates these functions from the tables trib.kind, trib.total_kind and trib.ledger_account. To
+-- add a name, insert a row in a migration.
+--
+--   trib.TABLE_name(37)                 returns 'refund', or 'unknown'
+--   trib.TABLE_no('refund')             returns 37
+--   trib.TABLE_nos('sale', 'refund')    returns '{36, 37}'
+--
+-- The last two raise case_not_found for an unknown name. All are immutable, so the planner replaces a call by its
+-- result, and can still use a partial index.
 
--- The trigger `names` on those three tables. After an insert, it generates the function TABLE_name() again, with the
--- names as constants. Reports call that function for each entry, and their logins cannot read the table.
+-- The trigger `names` on those three tables. After an insert, it generates the table's functions again, with the names
+-- as constants. Reports call them, and their logins cannot read the table.
 CREATE OR REPLACE FUNCTION trib.write_names() RETURNS trigger LANGUAGE plpgsql AS $$
 DECLARE
 	cases text;
+	numbers jsonb;
 BEGIN
-	EXECUTE format('SELECT string_agg(format(''WHEN %%s THEN %%L'', n, name), '' '' ORDER BY n)'
-		' FROM trib.%I AS t(n, name)', TG_TABLE_NAME) INTO cases;
+	EXECUTE format('SELECT string_agg(format(''WHEN %%s THEN %%L'', n, name), '' '' ORDER BY n),'
+		' jsonb_object_agg(name, n) FROM trib.%I AS t(n, name)', TG_TABLE_NAME) INTO cases, numbers;
 	EXECUTE format(
 		'CREATE OR REPLACE FUNCTION trib.%I(%I smallint) RETURNS text LANGUAGE sql IMMUTABLE AS %L',
 		TG_TABLE_NAME || '_name', TG_ARGV[0], format('SELECT CASE $1 %s ELSE ''unknown'' END', cases));
+	-- Neither calls the other, because a login for reports may not look up a name in the schema trib.
+	EXECUTE format($create$
+		CREATE OR REPLACE FUNCTION trib.%1$s_no(name text) RETURNS smallint
+		LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $body$
+		DECLARE
+			n smallint := %2$L::jsonb -> name;
+		BEGIN
+			IF n IS NULL THEN
+				RAISE case_not_found USING MESSAGE = 'trib.%1$s has no name ' || name;
+			END IF;
+			RETURN n;
+		END
+		$body$;
+		CREATE OR REPLACE FUNCTION trib.%1$s_nos(VARIADIC names text[]) RETURNS smallint[]
+		LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $body$
+		DECLARE
+			name text;
+			numbers smallint[];
+		BEGIN
+			FOREACH name IN ARRAY names LOOP
+				numbers := numbers || (%2$L::jsonb -> name)::smallint;
+				IF numbers[cardinality(numbers)] IS NULL THEN
+					RAISE case_not_found USING MESSAGE = 'trib.%1$s has no name ' || name;
+				END IF;
+			END LOOP;
+			RETURN numbers;
+		END
+		$body$
+	$create$, TG_TABLE_NAME, numbers);
 	RETURN NULL;
 END
 $$;

@@ -43,8 +43,8 @@ DECLARE
 	origin bigint[];
 BEGIN
 	SELECT CASE e.kind
-		WHEN 37 THEN trib.origin_of(ARRAY[node::bigint], 37, e.bytes)
-		WHEN 45 THEN ARRAY[node, trib.int_of(body, 2), trib.int_of(body, 3)]
+		WHEN trib.kind_no('refund') THEN trib.origin_of(ARRAY[node::bigint], e.kind, e.bytes)
+		WHEN trib.kind_no('order_cancelled') THEN ARRAY[node, trib.int_of(body, 2), trib.int_of(body, 3)]
 	END
 	INTO origin
 	FROM trib.entry_at($1, $2, $3) e, trib.field_of(e.bytes, 45) body;
@@ -54,7 +54,7 @@ BEGIN
 		SELECT e.store, least(e.business_day, p.posting_day), e.account
 		FROM trib.entry_at(origin[1]::integer, origin[2]::integer, origin[3]) e
 		LEFT JOIN LATERAL trib.run_of(e.store, e.incarnation, e.seq) p ON true
-		WHERE e.kind = 36; -- 36 sale
+		WHERE e.kind = trib.kind_no('sale');
 	END IF;
 END
 $$;
@@ -67,7 +67,7 @@ LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
 	body bytea := trib.field_of(bytes, kind);
 BEGIN
-	IF kind = 107 THEN
+	IF kind = trib.kind_no('tier_changed') THEN
 		RETURN jsonb_build_object(
 			'tier', convert_from(trib.field_of(body, 1), 'UTF8'),
 			'was', convert_from(trib.field_of(body, 2), 'UTF8')
@@ -126,15 +126,18 @@ BEGIN
 		SELECT e.*, q.seq IS NOT NULL AS is_quarantined,
 			CASE
 				WHEN q.seq IS NOT NULL OR with_events THEN NULL
-				WHEN e.kind = 36 THEN 1
-				WHEN e.kind = 37 OR e.kind = 45 AND e.cancels = 3 THEN -1
-				WHEN e.kind = 51 THEN (
+				WHEN e.kind = trib.kind_no('sale') THEN 1
+				WHEN e.kind = trib.kind_no('refund')
+					OR e.kind = trib.kind_no('order_cancelled') AND e.cancels = 3 THEN -1
+				WHEN e.kind = trib.kind_no('reversal') THEN (
 					SELECT 1
 					FROM trib.entry_at(e.node, e.incarnation, e.seq) x
 					WHERE trib.field_of(trib.field_of(x.bytes, 51), 3) IS NOT NULL
 				)
 			END AS sign,
-			with_events AND q.seq IS NULL AND e.kind NOT IN (42, 43, 44, 56, 103, 112, 121) AS has_event
+			with_events AND q.seq IS NULL
+				AND e.kind <> ALL (trib.kind_nos('slices_returned', 'receipt_handed_over',
+					'recall_refused', 'debt_returned', 'granted', 'released', 'moved')) AS has_event
 		FROM listed e
 		LEFT JOIN LATERAL (
 			SELECT x.seq FROM trib.quarantine x
@@ -148,7 +151,11 @@ BEGIN
 			CASE WHEN e.sign IS NOT NULL THEN coalesce(sale.day, least(
 				e.business_day, (SELECT p.posting_day FROM trib.run_of(e.node, e.incarnation, e.seq) p)
 			)) END AS day,
-			CASE WHEN e.kind = 36 THEN 1 WHEN sale.day IS NOT NULL THEN -1 ELSE 0 END AS orders
+			CASE
+				WHEN e.kind = trib.kind_no('sale') THEN 1
+				WHEN sale.day IS NOT NULL THEN -1
+				ELSE 0
+			END AS orders
 		FROM signed e
 		LEFT JOIN LATERAL (
 			SELECT * FROM trib.cancelled_sale(e.node, e.incarnation, e.seq)
@@ -180,7 +187,8 @@ BEGIN
 				'cancels', trib.verb_name(e.cancels)
 			)
 			|| CASE
-				WHEN e.kind IN (107, 120) THEN trib.event_details(e.kind, e.account, e.bytes)
+				WHEN e.kind = ANY (trib.kind_nos('tier_changed', 'card_changed'))
+					THEN trib.event_details(e.kind, e.account, e.bytes)
 				ELSE '{}'
 			END
 		) END

@@ -463,7 +463,7 @@ CREATE OR REPLACE FUNCTION trib.find_unbooked_lines(b trib.bill, m trib.merchant
 		UNION ALL
 		SELECT split_part(e.order_no, ' ', 1), e.store, e.amount, false, 3, 'order_in_books', e.order_no, e.at
 		FROM trib.entry e
-		WHERE e.business_day BETWEEN b.day - 1 AND b.day + 1 AND e.kind IN (35, 36) -- 35 top_up, 36 sale
+		WHERE e.business_day BETWEEN b.day - 1 AND b.day + 1 AND e.kind = ANY (trib.kind_nos('top_up', 'sale'))
 	),
 	l AS MATERIALIZED (
 		SELECT * FROM trib.bill_keys(b.id) l

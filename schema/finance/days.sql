@@ -50,14 +50,16 @@ $$;
 CREATE OR REPLACE VIEW book.day_seal AS
 	SELECT s.code AS store, d.business_day, d.at, d.operator,
 		(
-			-- 4 refund, 20 refund_to_card
-			SELECT coalesce(sum(CASE WHEN kind IN (4, 20) THEN -amount ELSE amount END), 0)::bigint
+			SELECT coalesce(sum(CASE
+				WHEN kind = ANY (trib.total_kind_nos('refund', 'refund_to_card')) THEN -amount
+				ELSE amount
+			END), 0)::bigint
 			FROM trib.day_total t
 			WHERE t.store = d.store
 				AND t.business_day = d.business_day
 				AND tender = 1 -- tender 1 stored_value
-				-- 3 sale, 4 refund, 7 reversal_refund, 20 refund_to_card, 21 reversal_refund_to_card
-				AND kind IN (3, 4, 7, 20, 21)
+				AND kind = ANY (trib.total_kind_nos('sale', 'refund', 'reversal_refund',
+					'refund_to_card', 'reversal_refund_to_card'))
 		) AS stored_value,
 		d.pos_stored_value, d.pos_count, d.is_mismatch AS differs
 	FROM trib.booked_seal d
@@ -77,10 +79,10 @@ RETURNS TABLE (tender text, amount bigint, payment_ref text, received_by integer
 LANGUAGE plpgsql IMMUTABLE STRICT ROWS 2 AS $$
 DECLARE
 	body bytea := (SELECT f.bytes FROM trib.all_fields(entry) f WHERE f.field = kind LIMIT 1);
-	sign integer := CASE WHEN kind IN (37, 38) THEN -1 ELSE 1 END;
+	sign integer := CASE WHEN kind = ANY (trib.kind_nos('refund', 'refund_top_up')) THEN -1 ELSE 1 END;
 BEGIN
 	-- A reversal has the body that it undoes in field 3, 4 or 5, for the kinds 37, 38 and 39.
-	IF kind = 51 THEN
+	IF kind = trib.kind_no('reversal') THEN
 		SELECT f.bytes, f.field + 34
 		INTO body, kind
 		FROM trib.all_fields(body) f
@@ -88,7 +90,7 @@ BEGIN
 	END IF;
 
 	-- A TopUp has the fields paid (1), tender (2) and payment_ref (3).
-	IF kind = 35 THEN
+	IF kind = trib.kind_no('top_up') THEN
 		RETURN QUERY
 		SELECT max(trib.ascii_of(f.bytes)) FILTER (WHERE f.field = 2),
 			max(f.number) FILTER (WHERE f.field = 1),
@@ -97,7 +99,7 @@ BEGIN
 		FROM trib.all_fields(body) f;
 	-- A Tender has the fields type (1), amount (2), payment_ref (3) and received_by (4), which means nothing in a
 	-- sale. The tenders are field 6 of a refund, and field 5 of the other bodies.
-	ELSIF kind IN (36, 37, 38) THEN
+	ELSIF kind = ANY (trib.kind_nos('sale', 'refund', 'refund_top_up')) THEN
 		RETURN QUERY
 		SELECT x.*
 		FROM trib.all_fields(body) t,
@@ -105,10 +107,11 @@ BEGIN
 				SELECT max(trib.ascii_of(f.bytes)) FILTER (WHERE f.field = 1),
 					sign * max(f.number) FILTER (WHERE f.field = 2),
 					max(trib.ascii_of(f.bytes)) FILTER (WHERE f.field = 3),
-					(max(f.number) FILTER (WHERE f.field = 4 AND kind <> 36))::integer
+					(max(f.number)
+						FILTER (WHERE f.field = 4 AND kind <> trib.kind_no('sale')))::integer
 				FROM trib.all_fields(t.bytes) f
 			) x
-		WHERE t.field = CASE kind WHEN 37 THEN 6 ELSE 5 END;
+		WHERE t.field = CASE kind WHEN trib.kind_no('refund') THEN 6 ELSE 5 END;
 	END IF;
 END
 $$;
@@ -117,11 +120,11 @@ $$;
 CREATE OR REPLACE FUNCTION trib.by_balance(entry bytea, kind integer) RETURNS bigint LANGUAGE sql IMMUTABLE
 	RETURN coalesce(CASE kind
 		-- Few top-ups contain the key of field 18, and the others need not be parsed.
-		WHEN 35 THEN CASE WHEN position('\x9001' IN entry) > 0
+		WHEN trib.kind_no('top_up') THEN CASE WHEN position('\x9001' IN entry) > 0
 			THEN trib.int_of(trib.field_of(entry, 35), 18)
 		END
-		WHEN 38 THEN trib.int_of(trib.field_of(entry, 38), 16)
-		WHEN 51 THEN trib.int_of(trib.field_of(trib.field_of(entry, 51), 4), 16)
+		WHEN trib.kind_no('refund_top_up') THEN trib.int_of(trib.field_of(entry, 38), 16)
+		WHEN trib.kind_no('reversal') THEN trib.int_of(trib.field_of(trib.field_of(entry, 51), 4), 16)
 	END, 0);
 
 -- Returns the fields of the DaySealed (kind 47) in an entry. The callers use pos_count (5), listed (7),
@@ -143,15 +146,19 @@ RETURNS TABLE (
 )
 LANGUAGE sql STABLE AS $$
 	SELECT e.incarnation, e.seq, e.kind,
-		-- 35 top_up, 36 sale, 39 points_redeemed
-		coalesce(e.cancels, CASE e.kind WHEN 35 THEN 2 WHEN 36 THEN 3 WHEN 39 THEN 5 ELSE 4 END)::smallint,
+		coalesce(e.cancels, CASE e.kind -- the verb
+			WHEN trib.kind_no('top_up') THEN 2
+			WHEN trib.kind_no('sale') THEN 3
+			WHEN trib.kind_no('points_redeemed') THEN 5
+			ELSE 4
+		END)::smallint,
 		e.order_no, e.cancels IS NOT NULL, e.amount, e.at, e.bytes
 	FROM trib.entry e
 	WHERE e.store = node
 		AND e.business_day = day
 		AND e.order_no IS NOT NULL
-		-- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 39 points_redeemed
-		AND (e.kind BETWEEN 35 AND 39 OR e.cancels IS NOT NULL)
+		AND (e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up', 'points_redeemed'))
+			OR e.cancels IS NOT NULL)
 		AND NOT EXISTS (
 			SELECT FROM trib.quarantine q
 			WHERE (q.store, q.incarnation, q.seq) = (e.store, e.incarnation, e.seq)
@@ -211,9 +218,8 @@ CREATE OR REPLACE FUNCTION trib.day_at(s trib.store, at timestamptz) RETURNS dat
 -- as refunds, because the seals do. Most rows of the journal have no array `cancels`, so few are unpacked.
 CREATE OR REPLACE FUNCTION trib.cancelled_on(node integer, day date) RETURNS TABLE (sales bigint, top_ups bigint)
 LANGUAGE sql STABLE AS $$
-	-- 37 refund, 38 refund_top_up
-	SELECT coalesce(sum(e.amount) FILTER (WHERE e.kind = 37), 0)::bigint,
-		coalesce(sum(e.amount) FILTER (WHERE e.kind = 38), 0)::bigint
+	SELECT coalesce(sum(e.amount) FILTER (WHERE e.kind = trib.kind_no('refund')), 0)::bigint,
+		coalesce(sum(e.amount) FILTER (WHERE e.kind = trib.kind_no('refund_top_up')), 0)::bigint
 	FROM trib.journal j, unnest(j.kind, j.amount, j.cancels) WITH ORDINALITY e(kind, amount, cancels, n)
 	WHERE j.store = $1
 		AND j.business_day = $2
@@ -319,27 +325,25 @@ LANGUAGE sql STABLE AS $$
 	-- t: the day's totals.
 	CROSS JOIN LATERAL (
 		SELECT coalesce(sum(count), 0) AS count,
-			coalesce(
-				-- 4 refund, 20 refund_to_card
-				sum(CASE WHEN kind IN (4, 20) THEN -amount ELSE amount END)
-					-- tender 1 stored_value, 3 sale, 4 refund, 7 reversal_refund,
-					-- 20 refund_to_card, 21 reversal_refund_to_card
-					FILTER (WHERE tender = 1 AND kind IN (3, 4, 7, 20, 21)),
-				0
-			)::bigint AS books,
-			-- unit 1 money, 3 sale
-			coalesce(sum(amount) FILTER (WHERE unit = 1 AND kind = 3), 0)::bigint AS sales,
-			-- unit 1 money, 2 top_up, 22 top_up_without_bonus
-			coalesce(sum(amount) FILTER (WHERE unit = 1 AND kind IN (2, 22)), 0)::bigint AS top_ups,
-			coalesce(
-				-- 7 reversal_refund, 8 reversal_refund_top_up, 21 reversal_refund_to_card
-				sum(CASE WHEN kind IN (7, 8, 21) THEN -amount ELSE amount END)
-					-- unit 1 money, 4 refund, 5 refund_top_up, 20 refund_to_card,
-					-- 7 reversal_refund, 8 reversal_refund_top_up, 21 reversal_refund_to_card
-					FILTER (WHERE unit = 1 AND kind IN (4, 5, 20, 7, 8, 21)),
-				0
-			)::bigint AS refunds,
-			bool_or(kind IN (4, 5, 20)) AS has_refunds
+			coalesce(sum(CASE
+				WHEN kind = ANY (trib.total_kind_nos('sale', 'reversal_refund',
+					'reversal_refund_to_card')) THEN amount
+				WHEN kind = ANY (trib.total_kind_nos('refund', 'refund_to_card')) THEN -amount
+			END) FILTER (WHERE tender = 1), 0)::bigint AS books, -- tender 1 stored_value
+			coalesce(sum(amount) FILTER (
+				WHERE unit = 1 AND kind = trib.total_kind_no('sale') -- unit 1 money
+			), 0)::bigint AS sales,
+			coalesce(sum(amount) FILTER (
+				WHERE unit = 1 AND kind = ANY (trib.total_kind_nos('top_up', 'top_up_without_bonus'))
+			), 0)::bigint AS top_ups,
+			coalesce(sum(CASE
+				WHEN kind = ANY (trib.total_kind_nos('refund', 'refund_top_up', 'refund_to_card'))
+					THEN amount
+				WHEN kind = ANY (trib.total_kind_nos('reversal_refund', 'reversal_refund_top_up',
+					'reversal_refund_to_card')) THEN -amount
+			END) FILTER (WHERE unit = 1), 0)::bigint AS refunds,
+			bool_or(kind = ANY (trib.total_kind_nos('refund', 'refund_top_up', 'refund_to_card')))
+				AS has_refunds
 		FROM trib.day_total t
 		WHERE t.store = s.store AND t.business_day = d.day
 	) t
@@ -412,8 +416,8 @@ LANGUAGE sql STABLE AS $$
 				WHERE j.store = s.store
 					AND j.business_day = d.day
 					AND j.incarnation <> z.incarnation
-					-- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 39 points_redeemed
-					AND j.kind && '{35, 36, 37, 38, 39}'
+					AND j.kind && trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up',
+						'points_redeemed')
 			)
 				AND EXISTS (
 					SELECT FROM trib.seal_fields(s.store, z.incarnation, z.seq) f
@@ -599,8 +603,8 @@ BEGIN
 					THEN 'unanswered'
 				WHEN e.incarnation <> d.incarnation AND missing IS NULL AND d.till <> 'nothing'
 					THEN 'other_host'
-				-- 36 sale, 37 refund, 51 reversal
-				WHEN e.kind NOT IN (36, 37, 51) OR missing IS NULL OR e.amount < missing THEN NULL
+				WHEN e.kind <> ALL (trib.kind_nos('sale', 'refund', 'reversal')) OR missing IS NULL
+					OR e.amount < missing THEN NULL
 				WHEN e.amount = missing
 					OR (
 						SELECT missing IN (abs(sum(t.amount)), e.amount - abs(sum(t.amount)))

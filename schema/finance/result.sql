@@ -32,13 +32,14 @@ LANGUAGE sql STABLE AS $$
 				WHERE f.store = $1 AND f.incarnation = $2 AND f.first_seq <= $3
 			)
 			AND j.first_seq + x.n - 1 BETWEEN $3 AND $4
-			-- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 51 reversal, 120 card_changed
-			AND x.kind IN (35, 36, 37, 38, 51, 120) AND x.account IS NOT NULL
+			AND x.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up', 'reversal',
+				'card_changed')) AND x.account IS NOT NULL
 	)
-	SELECT $1, $2, e.seq, trib.posting_day($1, $2, e.seq, e.business_day), e.account, e.kind = 51,
+	SELECT $1, $2, e.seq, trib.posting_day($1, $2, e.seq, e.business_day), e.account,
+		e.kind = trib.kind_no('reversal'),
 		NULL::integer, NULL::integer[], NULL::bigint[]
 	FROM e
-	WHERE e.kind IN (38, 51) AND trib.is_booked($1, $2, e.seq)
+	WHERE e.kind = ANY (trib.kind_nos('refund_top_up', 'reversal')) AND trib.is_booked($1, $2, e.seq)
 	UNION ALL
 	SELECT c.store, c.incarnation, c.seq, c.posting_day, c.account, c.is_reversal, NULL, NULL, NULL
 	FROM e,
@@ -54,12 +55,12 @@ LANGUAGE sql STABLE AS $$
 			SELECT unnest(trib.kin(later.receiver))
 			FROM trib.transfer t
 			JOIN trib.transfer later USING (lot)
-			WHERE e.kind IN (37, 51) AND t.giver = k.account
+			WHERE e.kind = ANY (trib.kind_nos('refund', 'reversal')) AND t.giver = k.account
 		) holder(account),
 		LATERAL (SELECT * FROM trib.saved_charge c WHERE c.account = holder.account OFFSET 0) c
 	WHERE EXISTS (SELECT FROM trib.saved_charge) -- otherwise no account is looked up
 		AND (
-			e.kind = 120 OR c.is_reversal
+			e.kind = trib.kind_no('card_changed') OR c.is_reversal
 			OR trib.posting_day($1, $2, e.seq, e.business_day) < trib.month_after(c.posting_day)
 		)
 $$;

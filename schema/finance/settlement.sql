@@ -50,7 +50,7 @@ LANGUAGE sql STABLE AS $$
 			UNION
 			SELECT unnest(trib.kin(t.giver)) FROM trib.transfer t WHERE t.lot = $2 -- they have used it too
 		)) k(account), trib.entries_of_account(k.account) e
-		WHERE e.kind IN (35, 36, 37, 38, 51) -- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 51 reversal
+		WHERE e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up', 'reversal'))
 			AND trib.posting_day(e.store, e.incarnation, e.seq, e.business_day) < $3
 			AND trib.is_booked(e.store, e.incarnation, e.seq)
 	),
@@ -67,7 +67,7 @@ LANGUAGE sql STABLE AS $$
 				OFFSET 0
 			) s,
 			nullif(100 * trib.int_of(terms, 3), 0) whole
-		WHERE e.kind IN (35, 36) AND bonus >= 0
+		WHERE e.kind = ANY (trib.kind_nos('top_up', 'sale')) AND bonus >= 0
 		-- Refunds, and their reversals (3, 4). The SliceBacks are field 5, or 17 for a package: lot (1),
 		-- bonus (3), expired_bonus (5), of_closed (7), by_hq (8), by_issuer (9). With is_service (31), the
 		-- store is of_node (3). If HQ refunds a package, it is of_node (40).
@@ -89,7 +89,7 @@ LANGUAGE sql STABLE AS $$
 				WHERE e.kind = k.kind
 				UNION ALL
 				SELECT 1, trib.field_of(trib.field_of(e.bytes, 51), undone)
-				WHERE e.kind = 51
+				WHERE e.kind = trib.kind_no('reversal')
 			) r(sign, body),
 			trib.fields_of(body, slices) x
 		WHERE trib.sint_of(x, 1) & ~(1::bigint << 62) = $2 AND trib.int_of(x, 7) = 0
@@ -133,7 +133,7 @@ LANGUAGE sql STABLE AS $$
 				END,
 				$1
 			) issuer -- as top_up_store() chooses
-		WHERE e.kind = 38 -- 38 refund_top_up
+		WHERE e.kind = trib.kind_no('refund_top_up')
 	),
 	b AS (
 		SELECT party, fen, payer,
@@ -180,7 +180,7 @@ LANGUAGE sql STABLE AS $$
 			AND (j.store, j.business_day) IN (
 				SELECT t.store, t.business_day
 				FROM trib.day_total t
-				WHERE t.kind IN (5, 8) -- 5 refund_top_up, 8 reversal_refund_top_up
+				WHERE t.kind = ANY (trib.total_kind_nos('refund_top_up', 'reversal_refund_top_up'))
 					AND (
 						t.business_day >= $1 AND t.business_day < $2
 						OR t.store IN (
@@ -194,8 +194,10 @@ LANGUAGE sql STABLE AS $$
 	e AS MATERIALIZED (
 		SELECT store, incarnation, first_seq + p - 1 AS seq,
 			trib.posting_day(store, incarnation, first_seq + p - 1, business_day) AS day,
-			CASE kind[p] WHEN 51 THEN trib.field_of(bytes[p], 51) END AS undoes -- 51 reversal
-		FROM j, unnest(array_positions(kind, 38::smallint) || array_positions(kind, 51::smallint)) p
+			CASE kind[p] WHEN trib.kind_no('reversal') THEN trib.field_of(bytes[p], 51) END AS undoes
+		FROM j,
+			unnest(array_positions(kind, trib.kind_no('refund_top_up'))
+				|| array_positions(kind, trib.kind_no('reversal'))) p
 		WHERE trib.is_booked(store, incarnation, first_seq + p - 1)
 	)
 	SELECT e.store, e.incarnation, e.seq, e.day, d.debtor, d.creditor, d.fen

@@ -22,11 +22,11 @@
 --   B214 A session that a till may wait for never queries the archive. It has the setting trib.archive, and gets TB012.
 --   B215 trib.archived_account has the number and the digest of each account's entries in archived rows.
 
--- Returns whether entries of this kind leave the live database. These are the frequent kinds that no grant reads:
--- 35 top_up, 36 sale, 39 points_redeemed, 42 slices_returned, 43 receipt_handed_over, 44 recall_refused, 48 shift,
--- 49 stock, 50 pin_event, 103 granted, 107 tier_changed, 121 moved, 124 coupon_issued and 125 rewarded.
+-- Returns whether entries of this kind leave the live database. These are the frequent kinds that no grant reads.
 CREATE OR REPLACE FUNCTION trib.is_archivable(kind smallint) RETURNS boolean LANGUAGE sql IMMUTABLE
-	RETURN kind IN (35, 36, 39, 42, 43, 44, 48, 49, 50, 103, 107, 121, 124, 125);
+	RETURN kind = ANY (trib.kind_nos('top_up', 'sale', 'points_redeemed', 'slices_returned', 'receipt_handed_over',
+		'recall_refused', 'shift', 'stock', 'pin_event', 'granted', 'tier_changed', 'moved', 'coupon_issued',
+		'rewarded'));
 
 -- Returns the value by which Citus distributes a row: its store. HQ's journal and the bookings, which count as store 0,
 -- are too large for one worker, and are spread by their numbers.
@@ -272,7 +272,7 @@ LANGUAGE sql STABLE AS $$
 			r.store, r.incarnation, r.first_seq + e.n - 1, r.business_day, e.bytes, e.kind, e.at, e.account,
 			e.amount, e.order_no, e.operator, e.cancels
 		))),
-		r.business_day, bool_or(e.kind = 36) -- 36 sale
+		r.business_day, bool_or(e.kind = trib.kind_no('sale'))
 	FROM unnest(r.bytes, r.kind, r.at, r.account, r.amount, r.order_no, r.operator, r.cancels)
 		WITH ORDINALITY e(bytes, kind, at, account, amount, order_no, operator, cancels, n)
 	WHERE e.account IS NOT NULL
@@ -366,7 +366,7 @@ BEGIN
 			SELECT (t.lot - first_lot + 1)::integer
 			FROM (SELECT (j.store::bigint << 42) | (j.incarnation::bigint << 32) | j.first_seq) l(first_lot)
 			JOIN trib.lot_terms t ON t.lot BETWEEN first_lot AND first_lot + j.last_seq - j.first_seq
-			WHERE j.kind[t.lot - first_lot + 1] = 35 -- 35 top_up
+			WHERE j.kind[t.lot - first_lot + 1] = trib.kind_no('top_up')
 		);
 		PERFORM trib.put_archived_row(j, positions);
 

@@ -303,7 +303,7 @@ BEGIN
 				'amount', e.amount
 			)
 		FROM trib.account a, trib.entry_at(trib.store_of(entry_holder), (entry_holder >> 20) + 1, at_seq) e
-		WHERE a.account = first.card AND e.kind IN (35, 37, 51); -- 35 top_up, 37 refund, 51 reversal
+		WHERE a.account = first.card AND e.kind = ANY (trib.kind_nos('top_up', 'refund', 'reversal'));
 	END IF;
 	INSERT INTO trib.card_notified VALUES (first.card, entry_holder) ON CONFLICT DO NOTHING;
 	is_new := FOUND;
@@ -678,7 +678,7 @@ LANGUAGE sql STABLE AS $$
 			WHEN e.was_exported AND a.account_type <> x.account_type
 				THEN NOT EXISTS (
 					SELECT FROM trib.account_entry o
-					WHERE o.of = a.account AND o.kind = 32 -- 32 account_opened
+					WHERE o.of = a.account AND o.kind = trib.kind_no('account_opened')
 					OFFSET 0
 				)
 		END
@@ -1436,7 +1436,7 @@ BEGIN
 				FROM unnest(kin) k, LATERAL (
 					SELECT bytes
 					FROM trib.account_entry j
-					WHERE j.of = k AND j.kind IN (38, 51) -- refund_top_up, reversal
+					WHERE j.of = k AND j.kind = ANY (trib.kind_nos('refund_top_up', 'reversal'))
 						AND trib.is_booked(j.store, j.incarnation, j.seq)
 					OFFSET 0 -- keeps the lookups by index, for one account at a time
 				) e

@@ -174,7 +174,7 @@ BEGIN
 			CONTINUE WHEN NOT EXISTS (
 				SELECT FROM trib.account_entry e
 				WHERE e.of = c.account
-					AND e.kind = 32 -- 32 account_opened
+					AND e.kind = trib.kind_no('account_opened')
 					AND e.store = sender
 					AND NOT EXISTS (
 						SELECT FROM trib.unbooked q

@@ -325,7 +325,7 @@ BEGIN
 		SELECT j.incarnation, j.seq, j.bytes
 		FROM trib.account_entry j
 		WHERE j.of = k AND j.business_day - date '1970-01-01' = today -- so written, it uses the account's index
-			AND j.kind IN (36, 37, 51) -- sale, refund, reversal
+			AND j.kind = ANY (trib.kind_nos('sale', 'refund', 'reversal'))
 			AND trib.is_booked(j.store, j.incarnation, j.seq)
 		LIMIT 256
 	) e;

@@ -332,9 +332,10 @@ BEGIN
 		RETURN QUERY
 		SELECT e.store, e.incarnation, e.seq, e.bytes
 		FROM trib.account_entry e
-		WHERE e.of = p.buyer AND e.kind IN (38, 51) AND CASE
+		WHERE e.of = p.buyer AND e.kind = ANY (trib.kind_nos('refund_top_up', 'reversal')) AND CASE
 			WHEN trib.is_booked(e.store, e.incarnation, e.seq) THEN
-				(e.kind = 38 OR trib.field_of(trib.field_of(e.bytes, 51), 4) IS NOT NULL)
+				(e.kind = trib.kind_no('refund_top_up')
+					OR trib.field_of(trib.field_of(e.bytes, 51), 4) IS NOT NULL)
 				AND p.lot IN (
 					SELECT trib.sint_of(x, 1) & ~(1::bigint << 62)
 					FROM trib.fields_of(e.bytes, 15) x
@@ -366,7 +367,7 @@ BEGIN
 		RETURN QUERY
 			SELECT e.account, e.bytes
 			FROM trib.entry_at(trib.lot_issuer($1), (($1 >> 32) & 1023)::integer, $1 & 4294967295) e
-			WHERE e.kind = 35;
+			WHERE e.kind = trib.kind_no('top_up');
 	END IF;
 END
 $$;
@@ -414,7 +415,7 @@ BEGIN
 		RETURN QUERY
 		SELECT e.store, e.incarnation::integer, e.seq, e.kind, e.amount
 		FROM trib.entries_of_account(other) e
-		WHERE e.store = 0 AND e.kind = 38;
+		WHERE e.store = 0 AND e.kind = trib.kind_no('refund_top_up');
 	END LOOP;
 END
 $$;
@@ -436,7 +437,8 @@ BEGIN
 				FROM unnest(trib.kin(buyer)) k, LATERAL (
 					SELECT e.bytes
 					FROM trib.account_entry e
-					WHERE e.of = k AND e.kind = 37 AND trib.is_booked(e.store, e.incarnation, e.seq)
+					WHERE e.of = k AND e.kind = trib.kind_no('refund')
+						AND trib.is_booked(e.store, e.incarnation, e.seq)
 					OFFSET 0 -- an entry in quarantine may be malformed
 				) r, trib.fields_of(trib.field_of(r.bytes, 37), 5) back
 				WHERE trib.sint_of(back, 1) = paying.lot AND trib.int_of(back, 7) > 0
@@ -484,8 +486,9 @@ BEGIN
 			FROM unnest(buyers) k, LATERAL (
 				SELECT bytes
 				FROM trib.account_entry
-				-- refund, refund_top_up, expired, reversal, revived, booked_late, adjusted, booked_out
-				WHERE of = k AND kind IN (37, 38, 41, 51, 110, 113, 116, 123)
+				WHERE of = k
+					AND kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'expired', 'reversal',
+						'revived', 'booked_late', 'adjusted', 'booked_out'))
 					AND trib.is_booked(store, incarnation, seq)
 				OFFSET 0
 			) e
@@ -508,9 +511,10 @@ BEGIN
 		WHERE trib.sint_of(x, 1) = f.lot | (1::bigint << 62) AND e.sign * trib.sint_of(x, 3) < 0
 	), 0), 0)
 	FROM (SELECT DISTINCT unnest(accounts)) k(account), LATERAL (
-		SELECT bytes, CASE kind WHEN 38 THEN 1 ELSE -1 END AS sign
+		SELECT bytes, CASE kind WHEN trib.kind_no('refund_top_up') THEN 1 ELSE -1 END AS sign
 		FROM trib.account_entry
-		WHERE of = k.account AND kind IN (38, 51) AND trib.is_booked(store, incarnation, seq)
+		WHERE of = k.account AND kind = ANY (trib.kind_nos('refund_top_up', 'reversal'))
+			AND trib.is_booked(store, incarnation, seq)
 		OFFSET 0 -- an entry in quarantine may be malformed
 	) e, coalesce(trib.field_of(e.bytes, 38), trib.field_of(trib.field_of(e.bytes, 51), 4)) b,
 		LATERAL (
@@ -558,9 +562,10 @@ BEGIN
 		SELECT trib.sint_of(back, 1), trib.sint_of(p, 1), trib.sint_of(p, 2), trib.sint_of(p, 3),
 			trib.int_of(p, 4)
 		FROM (
-			SELECT trib.field_of(bytes, kind) AS body, CASE kind WHEN 37 THEN 5 ELSE 17 END AS field
+			SELECT trib.field_of(bytes, kind) AS body,
+				CASE kind WHEN trib.kind_no('refund') THEN 5 ELSE 17 END AS field
 			FROM trib.account_entry
-			WHERE of = other AND store = 0 AND kind IN (37, 38)
+			WHERE of = other AND store = 0 AND kind = ANY (trib.kind_nos('refund', 'refund_top_up'))
 			OFFSET 0
 		) e, trib.fields_of(e.body, e.field) back, trib.fields_of(back, 10) p;
 	END LOOP;

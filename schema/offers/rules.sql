@@ -218,8 +218,8 @@ $$;
 CREATE OR REPLACE FUNCTION trib.tier_receipt(kind smallint, day date, amount bigint, refunded bigint, paid_out bigint)
 RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
-	RETURN CASE WHEN kind IN (35, 36) AND coalesce(refunded < amount, true) THEN
-		((day - date '1970-01-01')::bigint << 43) | ((kind = 35)::integer::bigint << 41)
+	RETURN CASE WHEN kind = ANY (trib.kind_nos('top_up', 'sale')) AND coalesce(refunded < amount, true) THEN
+		((day - date '1970-01-01')::bigint << 43) | ((kind = trib.kind_no('top_up'))::integer::bigint << 41)
 			| (greatest(amount - coalesce(refunded, 0) - coalesce(paid_out, 0), 0) << 1)
 	END;
 
@@ -233,7 +233,7 @@ DECLARE
 	body bytea := trib.field_of(bytes, kind);
 	net bigint := (receipt >> 1) & 1099511627775; -- the 40 bits of the amount
 	points numeric := CASE kind
-		WHEN 36 THEN trib.int_of(body, 6)
+		WHEN trib.kind_no('sale') THEN trib.int_of(body, 6)
 		ELSE (SELECT sum(trib.int_of(give, 3)) FROM trib.fields_of(body, 4) give)
 	END;
 BEGIN
@@ -345,7 +345,8 @@ BEGIN
 		FROM (
 			SELECT account, min(no) AS no
 			FROM entries
-			WHERE kind IN (35, 36, 37, 38, 51, 120)
+			WHERE kind = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up', 'reversal',
+				'card_changed'))
 			GROUP BY account
 			UNION ALL
 			SELECT account, NULL FROM corrections
@@ -360,7 +361,8 @@ BEGIN
 	added AS (
 		SELECT e.account, coalesce(string_agg(e.receipts, ''), '') AS receipts,
 			array_agg(DISTINCT e.store) AS stores,
-			coalesce(array_agg(DISTINCT e.store) FILTER (WHERE e.kind = 36), '{}') AS sold_in
+			coalesce(array_agg(DISTINCT e.store) FILTER (WHERE e.kind = trib.kind_no('sale')), '{}')
+				AS sold_in
 		FROM (
 			SELECT no AS booking, account, store, incarnation, seq, kind,
 				trib.tier_numbers(
@@ -399,12 +401,15 @@ BEGIN
 		-- What HQ pays for a package is not in trib.receipt, so no correction has it.
 		SELECT account
 		FROM entries
-		WHERE CASE WHEN store = 0 AND kind = 38 THEN EXISTS (SELECT FROM trib.paid_by_hq(incarnation, seq)) END
+		WHERE CASE WHEN store = 0 AND kind = trib.kind_no('refund_top_up') THEN
+			EXISTS (SELECT FROM trib.paid_by_hq(incarnation, seq))
+		END
 		UNION ALL
 		SELECT account
 		FROM corrections c
 		WHERE receipts IS NULL
-			OR kind = 35 AND (SELECT has_payout FROM trib.tier_history WHERE account = c.account)
+			OR kind = trib.kind_no('top_up')
+				AND (SELECT has_payout FROM trib.tier_history WHERE account = c.account)
 	)
 	INTO last_taken, n_corrections, outdated;
 
@@ -459,7 +464,7 @@ BEGIN
 					UNION
 					SELECT * FROM trib.receivers_payouts(kin)
 				) j, trib.paid_by_hq(j.incarnation, j.seq) p
-				WHERE j.store = 0 AND j.kind = 38
+				WHERE j.store = 0 AND j.kind = trib.kind_no('refund_top_up')
 				GROUP BY 1, 2, 3
 			),
 			counted AS (
@@ -485,7 +490,8 @@ BEGIN
 			)
 			SELECT of AS account, count(paid) > 0 AS has_payout,
 				coalesce(array_agg(DISTINCT store) FILTER (WHERE store IS NOT NULL), '{}') AS stores,
-				coalesce(array_agg(DISTINCT store) FILTER (WHERE kind = 36), '{}') AS sold_in,
+				coalesce(array_agg(DISTINCT store) FILTER (WHERE kind = trib.kind_no('sale')), '{}')
+					AS sold_in,
 				string_agg(
 					trib.tier_numbers(receipt, counts_points, kind, amount, bytes, 0), ''
 					ORDER BY receipt

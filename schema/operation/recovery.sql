@@ -698,7 +698,7 @@ CREATE OR REPLACE VIEW trib.pool_short AS
 		AND NOT EXISTS (SELECT FROM trib.pool_surplus x WHERE (x.account, x.lot) = (p.account, p.lot))
 		AND NOT EXISTS (
 			SELECT FROM trib.unbooked q, trib.entry_at(q.store, q.incarnation, q.seq) e
-			WHERE q.account = p.account AND e.kind = 42 -- 42 slices_returned
+			WHERE q.account = p.account AND e.kind = trib.kind_no('slices_returned')
 		);
 
 -- The same columns for points debt that a lost release may have passed on. The debt moves from incarnation to

@@ -26,20 +26,20 @@ DECLARE
 	origin bigint[] := trib.origin_of(ARRAY[node::bigint], kind, bytes);
 	e record;
 BEGIN
-	IF kind = 38 AND node <> 0 THEN
+	IF kind = trib.kind_no('refund_top_up') AND node <> 0 THEN
 		origin[1] := node;
 	END IF;
 	IF NOT (origin[1] BETWEEN 1 AND 1048575 AND origin[2] BETWEEN 1 AND 1048575 AND origin[3] > 0) THEN
 		RETURN NULL;
 	END IF;
 	SELECT x.store, x.kind, x.bytes INTO e FROM trib.entry_at(origin[1]::integer, origin[2]::integer, origin[3]) x;
-	IF kind = 38 AND e.kind = 37 THEN
+	IF kind = trib.kind_no('refund_top_up') AND e.kind = trib.kind_no('refund') THEN
 		RETURN trib.receipt_of_payout(e.store, e.kind, e.bytes, ref);
 	END IF;
 	RETURN (
 		SELECT DISTINCT concat_ws('-', trib.party_name(e.store), origin[2], origin[3])
 		FROM trib.tenders_of(e.bytes, e.kind) t
-		WHERE e.kind IN (35, 36) AND t.payment_ref = ref
+		WHERE e.kind = ANY (trib.kind_nos('top_up', 'sale')) AND t.payment_ref = ref
 	);
 END
 $$;
@@ -64,12 +64,14 @@ BEGIN
 		CROSS JOIN LATERAL (
 			SELECT j.first_seq, j.kind, j.bytes
 			FROM trib.whole_journal j
-			WHERE j.store = r.node AND j.incarnation = r.incarnation AND j.kind && '{37, 38}'
+			WHERE j.store = r.node AND j.incarnation = r.incarnation
+				AND j.kind && trib.kind_nos('refund', 'refund_top_up')
 				AND j.first_seq BETWEEN r.from_seq - 511 AND r.to_seq AND j.last_seq >= r.from_seq
 			OFFSET 0
 		) j
 		CROSS JOIN LATERAL unnest(j.kind, j.bytes) WITH ORDINALITY e(kind, bytes, n)
-		WHERE j.first_seq + e.n - 1 BETWEEN r.from_seq AND r.to_seq AND e.kind IN (37, 38)
+		WHERE j.first_seq + e.n - 1 BETWEEN r.from_seq AND r.to_seq
+			AND e.kind = ANY (trib.kind_nos('refund', 'refund_top_up'))
 			AND position('SP' IN e.bytes) > 0 AND (SELECT trib.sees_chain())
 			AND trib.is_booked(r.node, r.incarnation, j.first_seq + e.n - 1)
 	)
@@ -82,7 +84,9 @@ BEGIN
 	CROSS JOIN LATERAL (
 		SELECT trib.ascii_of(trib.field_of(x, 1)) AS type, trib.int_of(x, 2) AS fen,
 			trib.ascii_of(trib.field_of(x, 3)) AS ref
-		FROM trib.fields_of(trib.field_of(e.bytes, e.kind), CASE e.kind WHEN 37 THEN 6 ELSE 5 END) x
+		FROM trib.fields_of(
+			trib.field_of(e.bytes, e.kind), CASE e.kind WHEN trib.kind_no('refund') THEN 6 ELSE 5 END
+		) x
 		WHERE trib.int_of(x, 5) <> 0
 		OFFSET 0
 	) t

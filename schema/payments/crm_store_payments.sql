@@ -42,7 +42,8 @@ BEGIN
 		WHERE j.store = r.node AND j.incarnation = r.incarnation
 			AND j.first_seq BETWEEN r.from_seq - 511 AND r.to_seq AND j.last_seq >= r.from_seq
 			AND j.first_seq + x.n - 1 BETWEEN r.from_seq AND r.to_seq
-			AND x.kind IN (35, 36) AND position(convert_to(prefix, 'UTF8') IN x.bytes) > 0
+			AND x.kind = ANY (trib.kind_nos('top_up', 'sale'))
+			AND position(convert_to(prefix, 'UTF8') IN x.bytes) > 0
 		OFFSET 0
 	) e
 	CROSS JOIN trib.tenders_of(e.bytes, e.kind) t

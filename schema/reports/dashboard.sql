@@ -11,19 +11,29 @@
 -- The nine days count from current_date, which is cheap to compare with each entry. Two of them are a margin, so the
 -- session's time zone does not matter.
 
--- Returns what one entry adds to its slot. The kinds 35 to 38 are top_up, sale, refund and refund_top_up; both kinds
--- of refund count as 37. A cancellation subtracts from its order's kind: it is a 37 or a 38 with `cancels`, or a
--- reversal (51) of a refund. A reversal without an amount undoes a redemption.
+-- Returns what one entry adds to its slot. Both kinds of refund count as `refund`. A cancellation subtracts from its
+-- order's kind: it is a refund with `cancels`, or a reversal of a refund. A reversal without an amount undoes a
+-- redemption.
 CREATE OR REPLACE FUNCTION trib.slot_of(kind smallint, at timestamptz, amount bigint, cancels smallint)
 RETURNS TABLE (slot timestamptz, kind smallint, count integer, amount numeric)
 LANGUAGE sql IMMUTABLE AS $$
 	SELECT date_bin('5 minutes', $2, '2000-01-01Z'),
-		CASE WHEN $4 IS NOT NULL AND $1 IN (37, 38) THEN CASE $1 WHEN 37 THEN 36 ELSE 35 END
-			ELSE least($1, 37)
-		END::smallint,
+		CASE
+			WHEN $1 = ANY (trib.kind_nos('top_up', 'sale')) THEN $1
+			WHEN $1 = trib.kind_no('refund') AND $4 IS NOT NULL THEN trib.kind_no('sale')
+			WHEN $1 = trib.kind_no('refund_top_up') AND $4 IS NOT NULL THEN trib.kind_no('top_up')
+			ELSE trib.kind_no('refund')
+		END,
 		sign, sign * $3::numeric
-	FROM (SELECT CASE WHEN $1 = 51 OR $4 IS NOT NULL AND $1 IN (37, 38) THEN -1 ELSE 1 END) s(sign)
-	WHERE $1 BETWEEN 35 AND 38 OR $1 = 51 AND $3 <> 0
+	FROM (
+		SELECT CASE
+			WHEN $1 = trib.kind_no('reversal') THEN -1
+			WHEN $1 = ANY (trib.kind_nos('refund', 'refund_top_up')) AND $4 IS NOT NULL THEN -1
+			ELSE 1
+		END
+	) s(sign)
+	WHERE $1 = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up'))
+		OR $1 = trib.kind_no('reversal') AND $3 <> 0
 $$;
 
 -- Returns the range of each incarnation's entries after its cursor, with at most `most` entries.
@@ -45,7 +55,9 @@ RETURNS SETOF trib.slot_total
 LANGUAGE sql STABLE AS $$
 	SELECT 5, e.business_day, $1, x.slot, k.kind, sum(x.count), sum(x.amount)
 	FROM trib.entry e, trib.slot_of(e.kind, e.at, e.amount, e.cancels) x,
-		LATERAL (SELECT x.kind UNION ALL SELECT -x.kind WHERE x.kind = 36 AND e.account IS NULL) k(kind)
+		LATERAL (
+			SELECT x.kind UNION ALL SELECT -x.kind WHERE x.kind = trib.kind_no('sale') AND e.account IS NULL
+		) k(kind)
 	WHERE e.store = $1
 		AND e.incarnation = $2
 		AND e.first_seq BETWEEN $3 - 511 AND $4
@@ -174,11 +186,12 @@ RETURNS TABLE (store integer, today jsonb)
 LANGUAGE sql STABLE AS $$
 	SELECT s.store,
 		jsonb_build_object(
-			'sales', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 36), 0), -- 36 sale
-			'top_ups', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 35), 0), -- 35 top_up
-			'refunds', coalesce(sum(amount) FILTER (WHERE is_today AND kind = 37), 0), -- 37 refund
-			'sales_count', coalesce(sum(count) FILTER (WHERE is_today AND kind = 36), 0),
-			'sales_last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = 36), 0)
+			'sales', coalesce(sum(amount) FILTER (WHERE is_today AND kind = trib.kind_no('sale')), 0),
+			'top_ups', coalesce(sum(amount) FILTER (WHERE is_today AND kind = trib.kind_no('top_up')), 0),
+			'refunds', coalesce(sum(amount) FILTER (WHERE is_today AND kind = trib.kind_no('refund')), 0),
+			'sales_count', coalesce(sum(count) FILTER (WHERE is_today AND kind = trib.kind_no('sale')), 0),
+			'sales_last_week',
+				coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = trib.kind_no('sale')), 0)
 		)
 	FROM unnest(stores) s(store)
 	LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_elapsed
@@ -413,7 +426,7 @@ LANGUAGE sql STABLE AS $$
 			sum(amount) FILTER (WHERE is_today) AS sales,
 			sum(amount) FILTER (WHERE NOT is_today) AS before
 		FROM t
-		WHERE kind = 36 AND hour BETWEEN 0 AND 47 -- 36 sale
+		WHERE kind = trib.kind_no('sale') AND hour BETWEEN 0 AND 47
 		GROUP BY hour
 	)
 	SELECT (

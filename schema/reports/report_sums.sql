@@ -80,7 +80,7 @@ BEGIN
 	)
 	SELECT e.store, e.incarnation, e.seq, CASE WHEN q.seq IS NULL THEN e.bytes END,
 		least(e.business_day, p.posting_day) - date '1970-01-01',
-		e.kind IN (37, 38, 51), e.after,
+		e.kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'reversal')), e.after,
 		CASE WHEN q.seq IS NOT NULL THEN 'quarantined' WHEN e.is_repaired THEN 'repaired' ELSE 'booked' END,
 		e.in_all > 4096 OR e.all_bytes > 2000000,
 		coalesce(p.posting_day, e.business_day) - date '1970-01-01'

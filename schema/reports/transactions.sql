@@ -72,12 +72,12 @@ CREATE OR REPLACE FUNCTION trib.order_kind(kind smallint, cancels smallint, byte
 RETURNS integer
 LANGUAGE sql IMMUTABLE
 	RETURN CASE
-		WHEN cancels = 2 THEN 35
-		WHEN cancels = 3 THEN 36
-		WHEN cancels = 5 THEN 39
-		WHEN kind <> 51 THEN kind
-		WHEN trib.field_of(trib.field_of(bytes, 51), 4) IS NOT NULL THEN 38
-		ELSE 37
+		WHEN cancels = 2 THEN trib.kind_no('top_up')
+		WHEN cancels = 3 THEN trib.kind_no('sale')
+		WHEN cancels = 5 THEN trib.kind_no('points_redeemed')
+		WHEN kind <> trib.kind_no('reversal') THEN kind
+		WHEN trib.field_of(trib.field_of(bytes, 51), 4) IS NOT NULL THEN trib.kind_no('refund_top_up')
+		ELSE trib.kind_no('refund')
 	END;
 
 -- Returns the position {store, incarnation, seq} of the sale, top-up or redemption that a transaction belongs to. That
@@ -89,16 +89,22 @@ DECLARE
 	body bytea := trib.field_of(bytes, kind);
 	node bytea;
 BEGIN
-	IF kind IN (35, 36, 39) THEN
+	IF kind = ANY (trib.kind_nos('top_up', 'sale', 'points_redeemed')) THEN
 		RETURN own;
 	END IF;
 	-- A reversal has a refund in its field 3, or that of a top-up in its field 4. Otherwise it undoes a redemption.
-	IF kind = 51 AND trib.field_of(body, 5) IS NULL THEN
-		kind := CASE WHEN trib.field_of(body, 3) IS NOT NULL THEN 37 ELSE 38 END;
+	IF kind = trib.kind_no('reversal') AND trib.field_of(body, 5) IS NULL THEN
+		kind := CASE
+			WHEN trib.field_of(body, 3) IS NOT NULL THEN trib.kind_no('refund')
+			ELSE trib.kind_no('refund_top_up')
+		END;
 		body := trib.field_of(body, kind - 34);
 	END IF;
 	-- Each of these bodies begins with of_incarnation and of_seq. Refunds may have of_node too.
-	node := CASE kind WHEN 37 THEN trib.field_of(body, 3) WHEN 38 THEN trib.field_of(body, 40) END;
+	node := CASE kind
+		WHEN trib.kind_no('refund') THEN trib.field_of(body, 3)
+		WHEN trib.kind_no('refund_top_up') THEN trib.field_of(body, 40)
+	END;
 	RETURN ARRAY[coalesce(trib.number_of(node), own[1]), trib.int_of(body, 1), trib.int_of(body, 2)];
 END
 $$;

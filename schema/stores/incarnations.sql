@@ -265,7 +265,7 @@ BEGIN
 		FROM trib.receipt r
 		WHERE r.store = node
 			AND r.order_no = ordered
-			AND (SELECT e.kind FROM trib.entry_at(node, r.incarnation, r.seq) e) = 36 -- 36 sale
+			AND (SELECT e.kind FROM trib.entry_at(node, r.incarnation, r.seq) e) = trib.kind_no('sale')
 		LIMIT 1;
 	END IF;
 	IF entry IS NULL AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = node AND i.state <> 'active') THEN
@@ -283,7 +283,7 @@ BEGIN
 			ORDER BY j.incarnation DESC, j.first_seq DESC
 		) j,
 			unnest(array_positions(j.order_no, ordered)) p
-		WHERE j.kind[p] = 36
+		WHERE j.kind[p] = trib.kind_no('sale')
 		LIMIT 1;
 	END IF;
 	IF entry IS NULL AND EXISTS (SELECT FROM trib.archive) THEN
@@ -309,7 +309,7 @@ BEGIN
 			OFFSET 0
 		) j,
 			unnest(array_positions(j.order_no, ordered)) p
-		WHERE j.kind[p] = 36
+		WHERE j.kind[p] = trib.kind_no('sale')
 		LIMIT 1;
 	END IF;
 	IF entry IS NULL THEN
@@ -336,8 +336,8 @@ BEGIN
 		RETURN QUERY
 		SELECT incarnation_no, entry, 0
 		FROM trib.entry_at(node, incarnation_no, entry) e
-		-- 35 top_up, 36 sale, 37 refund
-		WHERE (e.kind = 36 AND e.account IS NOT NULL OR e.kind IN (35, 36, 37) AND asker = node)
+		WHERE (e.kind = trib.kind_no('sale') AND e.account IS NOT NULL
+			OR e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund')) AND asker = node)
 			AND NOT EXISTS (
 				SELECT FROM trib.quarantine q
 				WHERE (q.store, q.incarnation, q.seq) = (node, incarnation_no, entry)
@@ -472,7 +472,10 @@ DECLARE
 BEGIN
 	UPDATE trib.incarnation
 	SET is_stranded = true, stranded_no = stranded_no + 1,
-		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END -- 52 incarnation_ended
+		state = CASE
+			WHEN e.kind = trib.kind_no('incarnation_ended') AND state = 'ending' THEN 'ended'
+			ELSE state
+		END
 	WHERE store = node AND incarnation IN (incarnation_no, (holder >> 20) + 1);
 
 	IF loss <> '{}' THEN

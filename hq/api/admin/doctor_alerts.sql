@@ -24,7 +24,7 @@ WITH offline AS MATERIALIZED (
 		SELECT min(slot) AS first, max(slot) AS last
 		FROM trib.slot_total
 		WHERE store = o.store AND business_day = d.business_day AND minutes = 5
-			AND kind IN (35, 36) -- top_up, sale
+			AND kind = ANY (trib.kind_nos('top_up', 'sale'))
 	) t
 	WHERE t.first IS NOT NULL
 ), usual AS (

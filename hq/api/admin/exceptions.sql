@@ -100,7 +100,7 @@ WITH t AS (
 			FROM (
 				SELECT tender, amount, payment_ref
 				FROM trib.tenders_of(j.bytes, j.kind)
-				WHERE j.kind = 35 -- top_up
+				WHERE j.kind = trib.kind_no('top_up')
 				UNION ALL
 				-- Store credit is field 10 of a refund (37): type (1), amount (2), payment_ref (3).
 				SELECT trib.ascii_of(trib.field_of(c, 1)), trib.int_of(c, 2),

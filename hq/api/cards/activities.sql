@@ -22,8 +22,9 @@ LEFT JOIN LATERAL (
 		'order_no', split_part(e.order_no, ' ', 1),
 		'operator', e.operator,
 		'amount', e.amount,
-		-- refund, refund_top_up, reversal. The bytes of an entry in quarantine may be malformed.
-		'of', CASE WHEN e.kind IN (37, 38, 51) AND q.reason IS NULL THEN (
+		-- The bytes of an entry in quarantine may be malformed.
+		'of', CASE WHEN e.kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'reversal'))
+			AND q.reason IS NULL THEN (
 			SELECT trib.party_name(o[1]::integer) || '-' || o[2] || '-' || o[3]
 			FROM trib.origin_of(ARRAY[store, incarnation, seq], e.kind, e.bytes) o
 		) END,
@@ -36,11 +37,12 @@ LEFT JOIN LATERAL (
 			FROM unnest(trib.kin(a.account)) kin, LATERAL (
 				SELECT at, store, incarnation, seq
 				FROM trib.entries_of_account(kin) x
-				-- These kinds only move value between holders, or concern a card or its PIN:
-				-- card_linked, card_blocked, slices_returned, receipt_handed_over, recall_refused,
-				-- pin_event, debt_returned, quarantined, granted, redated, card_changed, moved.
-				WHERE kind NOT IN (33, 34, 42, 43, 44, 50, 56, 101, 103, 115, 120, 121)
-					OR CASE WHEN kind = 120 AND store = 0 THEN ( -- its field 70 is a transfer
+				-- These kinds only move value between holders, or concern a card or its PIN.
+				WHERE kind <> ALL (trib.kind_nos('card_linked', 'card_blocked', 'slices_returned',
+					'receipt_handed_over', 'recall_refused', 'pin_event', 'debt_returned',
+					'quarantined', 'granted', 'redated', 'card_changed', 'moved'))
+					-- Field 70 of a card's change is a transfer.
+					OR CASE WHEN kind = trib.kind_no('card_changed') AND store = 0 THEN (
 						SELECT trib.field_of(trib.field_of(bytes, 120), 70) IS NOT NULL
 						FROM trib.entry_at(x.store, x.incarnation, x.seq)
 					) END

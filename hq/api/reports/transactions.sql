@@ -58,13 +58,14 @@ FROM (
 				WITH ORDINALITY e(kind, cancels, at, account, amount, order_no, operator, bytes, n),
 			LATERAL (SELECT j.first_seq + e.n - 1) p(seq)
 		WHERE j.business_day = d.day AND j.store = ANY (d.stores)
-			-- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 39 points_redeemed, 51 reversal
-			AND e.kind IN (35, 36, 37, 38, 39, 51)
+			AND e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up', 'points_redeemed',
+				'reversal'))
 			AND (@accounts IS NULL OR e.account = ANY (@accounts))
 			AND (@cashier IS NULL OR j.operator && s.cashiers AND e.operator = ANY (s.cashiers))
 			AND (
 				@min_amount::int8 IS NULL
-				OR (@min_amount <= ANY (j.amount) OR j.kind && '{35, 38, 51}')
+				OR (@min_amount <= ANY (j.amount)
+					OR j.kind && trib.kind_nos('top_up', 'refund_top_up', 'reversal'))
 					AND trib.by_balance(e.bytes, e.kind) >= @min_amount - e.amount
 			)
 			AND (
@@ -75,14 +76,15 @@ FROM (
 			AND (
 				@kinds::int4[] IS NULL
 				OR trib.order_kind(e.kind, e.cancels, e.bytes) = ANY (@kinds)
-				OR 0 = ANY (@kinds) AND (e.cancels IS NOT NULL OR e.kind = 51)
+				OR 0 = ANY (@kinds) AND (e.cancels IS NOT NULL OR e.kind = trib.kind_no('reversal'))
 				OR 1 = ANY (@kinds) AND e.account IS NULL
 			)
 			AND (
 				@tender::text IS NULL
 				OR position(convert_to(@tender, 'UTF8') IN e.bytes) > 0
 				OR @tender = 'stored_value'
-					AND (e.kind IN (37, 51) OR trib.by_balance(e.bytes, e.kind) > 0)
+					AND (e.kind = ANY (trib.kind_nos('refund', 'reversal'))
+						OR trib.by_balance(e.bytes, e.kind) > 0)
 			)
 			AND CASE
 				WHEN @number IS NULL OR split_part(e.order_no, ' ', 1) = @number THEN true
@@ -125,7 +127,8 @@ WITH own AS MATERIALIZED (
 		trib.origin_of(ARRAY[e.store, e.incarnation, e.seq], e.kind, e.bytes) AS origin
 	FROM trib.store s, trib.entry_at(s.store, @incarnation::int4, @seq::int8) e
 	WHERE s.code = @store AND (s.store > 0 OR trib.sees_chain())
-		AND e.kind IN (35, 36, 37, 38, 39, 51)
+		AND e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund', 'refund_top_up', 'points_redeemed',
+			'reversal'))
 		AND NOT EXISTS (
 			SELECT FROM trib.quarantine q
 			WHERE (q.store, q.incarnation, q.seq) = (e.store, e.incarnation, e.seq)
@@ -139,7 +142,7 @@ entries AS (
 	FROM own, unnest(trib.kin(own.account)) kin, LATERAL (
 		SELECT store, incarnation, seq, kind, bytes, at, account
 		FROM trib.account_entry j
-		WHERE of = kin AND kind IN (37, 38, 51)
+		WHERE of = kin AND kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'reversal'))
 			AND NOT EXISTS (
 				SELECT FROM trib.quarantine q
 				WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.seq)
@@ -157,12 +160,13 @@ entries AS (
 		LATERAL (
 			SELECT *
 			FROM trib.journal j
-			WHERE j.business_day = d.day AND j.store = own.store AND j.kind && '{37, 51}'
+			WHERE j.business_day = d.day AND j.store = own.store
+				AND j.kind && trib.kind_nos('refund', 'reversal')
 			OFFSET 0 -- keeps the subquery apart, so that it is run for one day at a time
 		) j,
 		unnest(j.kind, j.at, j.account, j.bytes) WITH ORDINALITY e(kind, at, account, bytes, n)
 	WHERE own.account IS NULL
-		AND CASE WHEN e.kind IN (37, 51) AND e.account IS NULL THEN
+		AND CASE WHEN e.kind = ANY (trib.kind_nos('refund', 'reversal')) AND e.account IS NULL THEN
 			trib.origin_of(ARRAY[j.store, j.incarnation, j.first_seq + e.n - 1], e.kind, e.bytes)
 				= own.origin
 		END

@@ -24,7 +24,7 @@ SELECT encode(j.bytes, 'base64')
 FROM trib.store s
 CROSS JOIN LATERAL trib.entries_of(s.store, @incarnation::int4, @from::int8, @to::int8) j
 WHERE s.code = @store AND j.seq >= @from::int8
-	AND j.kind IN (35, 36) -- top_up, sale
+	AND j.kind = ANY (trib.kind_nos('top_up', 'sale'))
 	AND NOT EXISTS (
 		SELECT 1
 		FROM trib.quarantine q

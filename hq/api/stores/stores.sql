@@ -80,7 +80,7 @@ SELECT {STORE_COLUMNS}, t.more,
 		'total_sales', (
 			SELECT coalesce(sum(amount), 0)
 			FROM unnest((TABLE hours))
-			WHERE is_today AND kind = 36 -- 36 sale
+			WHERE is_today AND kind = trib.kind_no('sale')
 		),
 		'offline_relays', ARRAY(
 			SELECT relay

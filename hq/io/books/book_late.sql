@@ -37,8 +37,9 @@ LEFT JOIN trib.released p ON p.account = (@account::uuid[])[1] AND p.lot = 0 AND
 LEFT JOIN trib.points_debt d ON d.account = (@account::uuid[])[1] AND d.node = @holder::int4
 LEFT JOIN trib.entry_at(@receipt_store::int4, @receipt_incarnation::int4, @receipt_seq::int8) j
 	ON trib.are_kin(j.account, (@account::uuid[])[1])
-	-- What a refund (37) put onto the card is refunded like a top-up (35).
-	AND (j.kind = @receipt_kind::int2 OR j.kind = 37 AND @receipt_kind::int2 = 35)
+	-- What a refund put onto the card is refunded like a top-up.
+	AND (j.kind = @receipt_kind::int2
+		OR j.kind = trib.kind_no('refund') AND @receipt_kind::int2 = trib.kind_no('top_up'))
 -- Each branch of a journal has its own count (LE4).
 LEFT JOIN trib.receipt_left l ON (l.store, l.incarnation, l.seq, l.holder)
 	= (@receipt_store::int4, @receipt_incarnation::int4, @receipt_seq::int8,

@@ -466,8 +466,9 @@ WITH d AS (
 		AS d(store, incarnation, seq, kind, account, refunded, min_r, max_r, by, handed,
 			returned, points, min_p, max_p)
 	JOIN LATERAL trib.entry_at(d.store, d.incarnation, d.seq) j
-		-- What a refund (37) put onto the card is refunded like a top-up (35).
-		ON (j.kind = d.kind OR j.kind = 37 AND d.kind = 35) AND trib.are_kin(j.account, d.account)
+		-- What a refund put onto the card is refunded like a top-up.
+		ON (j.kind = d.kind OR j.kind = trib.kind_no('refund') AND d.kind = trib.kind_no('top_up'))
+			AND trib.are_kin(j.account, d.account)
 ), u AS (
 	UPDATE trib.receipt r
 	SET refunded = r.refunded + d.refunded,
@@ -550,7 +551,7 @@ WHERE NOT EXISTS (
 	SELECT
 	FROM trib.entry_at(d.store::int4, d.incarnation::int4, d.seq) j
 	WHERE trib.field_of(trib.field_of(j.bytes, 36), 20) IS NOT NULL
-		OR j.kind = 36 AND EXISTS (
+		OR j.kind = trib.kind_no('sale') AND EXISTS (
 			SELECT
 			FROM trib.fields_of(j.bytes, 15) x
 			WHERE trib.int_of(x, 2) = 1 AND trib.field_of(trib.field_of(x, 5), 9) IS NOT NULL
@@ -567,7 +568,7 @@ FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[], @receivers::i
 WHERE NOT EXISTS (
 	SELECT
 	FROM trib.entry_at(d.store::int4, d.incarnation::int4, d.seq) j
-	WHERE CASE j.kind WHEN 37 THEN trib.int_of(trib.field_of(j.bytes, 37), 3) END = d.receiver
+	WHERE CASE j.kind WHEN trib.kind_no('refund') THEN trib.int_of(trib.field_of(j.bytes, 37), 3) END = d.receiver
 )
 
 -- name: undone(stores, incarnations, seqs, accounts, kinds, reversal_fields, reversals, expected)
@@ -678,9 +679,10 @@ WHERE CASE
 		FROM trib.account_entry j
 		WHERE j.of = d.account
 			AND (trib.holder_of(j.store, j.incarnation) <> d.holder OR j.seq < d.seq)
-			-- Kind and field 32 are account_opened, whose field 1 is the type.
-			AND CASE j.kind WHEN 32 THEN trib.field_of(trib.field_of(j.bytes, 32), 1) END
-				= convert_to(d.type, 'UTF8')
+			-- Field 32 is the AccountOpened, whose field 1 is the type.
+			AND CASE j.kind WHEN trib.kind_no('account_opened') THEN
+				trib.field_of(trib.field_of(j.bytes, 32), 1)
+			END = convert_to(d.type, 'UTF8')
 		OFFSET 0
 	)
 END

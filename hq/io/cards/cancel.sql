@@ -30,8 +30,9 @@ LEFT JOIN LATERAL (
 		UNION ALL
 		SELECT NULL, NULL, NULL, NULL, e.bytes
 		FROM trib.account_entry e
-		-- refund, refund_top_up, expired, reversal, revived, booked_late, adjusted, booked_out
-		WHERE e.of = k.account AND e.kind IN (37, 38, 41, 51, 110, 113, 116, 123)
+		WHERE e.of = k.account
+			AND e.kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'expired', 'reversal', 'revived',
+				'booked_late', 'adjusted', 'booked_out'))
 			AND trib.is_booked(e.store, e.incarnation, e.seq)
 		UNION ALL
 		SELECT NULL, NULL, NULL, NULL, g.bytes FROM trib.givers_refunds(k.account) g

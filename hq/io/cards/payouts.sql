@@ -81,8 +81,9 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 		FROM unnest(asked.kin) k, LATERAL (
 			SELECT bytes
 			FROM trib.account_entry
-			-- refund, refund_top_up, expired, reversal, revived, booked_late, adjusted, booked_out
-			WHERE of = k AND kind IN (37, 38, 41, 51, 110, 113, 116, 123)
+			WHERE of = k
+				AND kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'expired', 'reversal',
+					'revived', 'booked_late', 'adjusted', 'booked_out'))
 				AND trib.is_booked(store, incarnation, seq)
 			UNION ALL
 			SELECT g.bytes FROM trib.givers_refunds(k) g
@@ -120,7 +121,7 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 		FROM trib.store s
 		CROSS JOIN trib.entry_at(s.store, asked.incarnation, asked.seq) e
 		LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (e.store, e.incarnation, e.seq)
-		WHERE s.code = asked.store AND e.kind = 36 -- 36 sale
+		WHERE s.code = asked.store AND e.kind = trib.kind_no('sale')
 			AND coalesce(trib.membership_receiver(e.store, e.incarnation, e.seq), e.account)
 				= ANY (asked.kin)
 			AND trib.is_booked(e.store, e.incarnation, e.seq)

@@ -17,8 +17,8 @@ WITH bookings AS MATERIALIZED (
 	WHERE before < 500
 ), entries AS MATERIALIZED (
 	SELECT coalesce(a.merged_into, a.account) AS account, b.no, j.first_seq + e.n AS position, e.bytes,
-		-- The card and the PIN of a merged account say nothing about the remaining one. 120 is card_changed.
-		(a.merged_into IS NULL OR e.kind = 120) AND s.is_folded AS is_folded
+		-- The card and the PIN of a merged account say nothing about the remaining one.
+		(a.merged_into IS NULL OR e.kind = trib.kind_no('card_changed')) AND s.is_folded AS is_folded
 	FROM bookings b,
 		LATERAL (
 			SELECT code <> 'ONLINE' AND i.state = 'active' AS is_folded

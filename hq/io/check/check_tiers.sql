@@ -18,7 +18,9 @@ waiting AS (
 	FROM (
 		SELECT account FROM trib.tier_correction
 		UNION
-		SELECT unnest(e.account || ARRAY(SELECT trib.buyers_for(e.account) WHERE b.store = 0 AND e.kind = 38))
+		SELECT unnest(e.account || ARRAY(
+			SELECT trib.buyers_for(e.account) WHERE b.store = 0 AND e.kind = trib.kind_no('refund_top_up')
+		))
 		FROM progress r
 		JOIN trib.booking b ON b.no > r.booking,
 			trib.entries_of(b.store, b.incarnation, b.from_seq, b.to_seq) e
@@ -33,12 +35,14 @@ entries AS NOT MATERIALIZED (
 ),
 payouts AS MATERIALIZED (
 	SELECT p.of_store, p.of_incarnation, p.of_seq, sum(e.amount)::bigint AS paid
-	FROM (SELECT * FROM entries WHERE store = 0 AND kind = 38 OFFSET 0) e, trib.paid_by_hq(e.incarnation, e.seq) p
+	FROM (SELECT * FROM entries WHERE store = 0 AND kind = trib.kind_no('refund_top_up') OFFSET 0) e,
+		trib.paid_by_hq(e.incarnation, e.seq) p
 	GROUP BY 1, 2, 3
 ),
 expected AS (
 	SELECT account, {SUMMARY(receipt, 1)} AS receipts, array_agg(DISTINCT store) AS stores,
-		array_agg(DISTINCT store) FILTER (WHERE kind = 36) AS sold_in, count(paid) > 0 AS has_payout
+		array_agg(DISTINCT store) FILTER (WHERE kind = trib.kind_no('sale')) AS sold_in,
+		count(paid) > 0 AS has_payout
 	FROM (
 		SELECT e.account, e.store, e.kind, e.amount, e.bytes, p.paid,
 			trib.tier_receipt(e.kind, e.business_day, e.amount, r.refunded, p.paid) AS money

@@ -127,8 +127,9 @@ SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, (
 		FROM unnest(kin.accounts) k(account), LATERAL (
 			SELECT store, incarnation, seq, bytes
 			FROM trib.account_entry
-			-- refund, refund_top_up, expired, reversal, revived, booked_late, adjusted, issued, booked_out
-			WHERE of = k.account AND kind IN (37, 38, 41, 51, 110, 113, 116, 122, 123)
+			WHERE of = k.account
+				AND kind = ANY (trib.kind_nos('refund', 'refund_top_up', 'expired', 'reversal',
+					'revived', 'booked_late', 'adjusted', 'issued', 'booked_out'))
 			UNION ALL
 			SELECT * FROM trib.givers_refunds(k.account) WHERE w.has_items
 			OFFSET 0
@@ -160,13 +161,13 @@ OR v.needs_lots AND (
 ) > 4096
 
 -- fragment: ELSE_HAS_SALE
--- Only the journal shows that there was no sale (kind 36).
+-- Only the journal shows that there was no sale.
 ELSE EXISTS (
 	SELECT
 	FROM unnest(kin.accounts) k(account), LATERAL (
 		SELECT FROM trib.archived_account WHERE account = k.account AND has_sale
 		UNION ALL
-		SELECT FROM trib.account_entry WHERE of = k.account AND kind = 36
+		SELECT FROM trib.account_entry WHERE of = k.account AND kind = trib.kind_no('sale')
 		OFFSET 0
 	) j
 )

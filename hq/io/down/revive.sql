@@ -5,7 +5,7 @@
 FROM unnest(trib.kin(@account::uuid)) k(account), LATERAL (
 	SELECT store, incarnation, seq, bytes
 	FROM trib.account_entry
-	WHERE of = k.account AND kind IN (41, 110, 113) -- expired, revived, booked_late
+	WHERE of = k.account AND kind = ANY (trib.kind_nos('expired', 'revived', 'booked_late'))
 	OFFSET 0 -- keeps it one lookup by index for each account
 ) j
 WHERE NOT EXISTS (

@@ -10,9 +10,9 @@ SELECT e.seq, x.*
 FROM trib.entries_of(@store::int4, @incarnation::int4, @first_seq::int8, @last_seq::int8) e
 LEFT JOIN LATERAL (
 	SELECT e.kind, e.cancels, e.order_no,
-		CASE e.kind WHEN 32 THEN e.account END, -- account_opened
+		CASE e.kind WHEN trib.kind_no('account_opened') THEN e.account END,
 		e.business_day - date '1970-01-01',
-		CASE e.kind WHEN 47 THEN ( -- day_sealed
+		CASE e.kind WHEN trib.kind_no('day_sealed') THEN (
 			SELECT d.business_day - date '1970-01-01'
 			FROM trib.day_seal d
 			WHERE (d.store, d.incarnation, d.seq) = (e.store, e.incarnation, e.seq)

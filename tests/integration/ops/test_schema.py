@@ -19,7 +19,8 @@ CHECKOUT = pathlib.Path(TOP)
 # What trib.shape_journal() and trib.write_names() generate. trib.guard_view() generates the schema trib_report.
 GENERATED = {"trib.entry", "trib.account_entry", "trib.entries_of", "trib.entry_at", "trib.pack_journal",
              "trib.keep_entries", "trib.whole_journal", "trib.kind_name", "trib.total_kind_name",
-             "trib.ledger_account_name"}
+             "trib.ledger_account_name",
+             *(f"trib.{table}_{no}" for table in ("kind", "total_kind", "ledger_account") for no in ("no", "nos"))}
 OBJECTS = """
     SELECT nspname || '.' || proname FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
     WHERE nspname IN ('trib', 'book', 'trib_report', 'crm')
@@ -148,6 +149,7 @@ class Migrated(unittest.TestCase):
 
         self.assertEqual(self.dump(upgraded), self.dump(fresh))
         self.assertEqual(self.sql(upgraded, "SELECT trib.kind_name('63'), count(note) FROM trib.entry"), ["note|0"])
+        self.assertEqual(self.sql(upgraded, "SELECT trib.kind_no('note')"), ["63"])
 
     def test_a_database_that_skips_a_version_of_schema_gives_the_same_dump(self):
         stepwise, skipping, top = self.copy_database("new"), self.copy_database("new", "skips"), self.copy_checkout()
@@ -304,6 +306,30 @@ class Migrated(unittest.TestCase):
                            " LANGUAGE sql AS 'SELECT NULL::bigint, NULL::bigint';")
 
         self.assertIn("a migration with steps cannot apply schema/", self.migrate(database, top, status=1))
+
+    def test_a_kind_has_its_number_and_an_unknown_name_is_an_error(self):
+        lines = self.sql("new", "SET ROLE tributary_users; SELECT trib.kind_no('refund'), trib.total_kind_no('refund'),"
+                                " trib.kind_nos('sale', 'top_up')")
+        error = self.sql("new", "SELECT trib.kind_nos('sale', 'sael')", status=1)
+
+        self.assertEqual(lines, ["37|4|{36,35}"])
+        self.assertIn("trib.kind has no name sael", error[0])
+
+    def test_the_roles_for_reports_can_run_each_view_that_they_may_read(self):
+        """They cannot use the schema trib, so a view fails if one of its functions looks a name up there."""
+        for role in ("tributary_report", "tributary_finance"):
+            views = self.sql("new", "SELECT viewname FROM pg_views WHERE schemaname = 'book'"
+                                    f" AND has_table_privilege('{role}', schemaname || '.' || viewname, 'SELECT')")
+
+            self.assertIn("day_seal", views)
+            self.sql("new", f"SET ROLE {role};" + "".join(f"TABLE book.{view};" for view in views))
+
+    def test_the_planner_gets_numbers_for_names_and_uses_a_partial_index(self):
+        plan = self.sql("new", "SET enable_seqscan = off; EXPLAIN SELECT slot FROM trib.slot_total WHERE store = 1"
+                               " AND minutes = 5 AND kind = ANY (trib.kind_nos('top_up', 'sale'))")
+
+        self.assertIn("slot_total_store_business_day_slot_idx", plan[0])
+        self.assertNotRegex("".join(plan), "Filter|kind_no")
 
     def test_rfc3339_gives_utc_with_milliseconds(self):
         lines = self.sql("new", "SET ROLE tributary_users; SET TIME ZONE 'Asia/Shanghai';"
