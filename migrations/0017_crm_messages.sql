@@ -1,4 +1,4 @@
--- trib-crm's active instance, its webhooks and its messages to members. docs/internals/marketing/crm.md has the design.
+-- trib-crm's active instance, its webhooks and its messages to members. docs/internals/operation/crm.md has the design.
 
 -- The connection of the trib-crm that is active. It has one row; see crm.take_turn().
 CREATE TABLE crm.instance (

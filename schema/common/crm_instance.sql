@@ -1,4 +1,4 @@
--- trib-crm's rights in the database, and the choice of its active instance. docs/internals/marketing/crm.md has the
+-- trib-crm's rights in the database, and the choice of its active instance. docs/internals/operation/crm.md has the
 -- design.
 --
 -- Invariants

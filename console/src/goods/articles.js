@@ -3,7 +3,7 @@ import { ElButton, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { load } from '../api.js'
 import { money } from '../format.js'
-import { saveCatalog } from '../offers/catalog-sheet.js'
+import { saveCatalog } from './catalog-sheet.js'
 import {
   NEW_CATALOG,
   catalogIndex,
@@ -13,7 +13,7 @@ import {
   isYes,
   rowOf,
   tableOf,
-} from '../offers/catalog-file.js'
+} from './catalog-file.js'
 import { draft, ensureDraft } from '../offers/draft.js'
 import { Editor } from '../offers/editor.js'
 import { scaled } from '../offers/fields.js'

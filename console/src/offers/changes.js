@@ -3,7 +3,7 @@ import { computed, html, ref } from '../libraries.js'
 import { t, word } from '../language.js'
 import { count, money } from '../format.js'
 import { State } from '../parts/marks.js'
-import { articleChanges, catalogName, catalogOf, tableOf } from './catalog-file.js'
+import { articleChanges, catalogName, catalogOf, tableOf } from '../goods/catalog-file.js'
 import { idOf, inWords, labelOf, restOf, rulesOf, sections, statusOf } from './sentences.js'
 
 const SHOWN_MAX = 100 // rules of a section, until the user asks for all

@@ -1,7 +1,7 @@
 // Example articles and offers, with which a new chain begins its first draft.
 import { t } from '../language.js'
 import { newId } from '../parts/new-id.js'
-import { setCatalog } from './catalog.js'
+import { setCatalog } from '../goods/catalog.js'
 import { draft, writeText } from './draft.js'
 
 const HEADINGS = 'sku,name,name_en,category,category_name,category_name_en,price_yuan,stocked'

@@ -3,7 +3,7 @@
 // and amounts in yuan.
 import { said, t } from '../language.js'
 import { money } from '../format.js'
-import { columns } from './catalog-file.js'
+import { columns } from '../goods/catalog-file.js'
 import { isPicked } from './fields.js'
 import { describe, freeOffTitle, isObject, labelOf, rulesOf, sections } from './sentences.js'
 

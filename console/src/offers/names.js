@@ -2,7 +2,7 @@
 // catalog may have `names`, as `GET /v1/offers` returns them.
 import { said } from '../language.js'
 import { cardTypeName } from '../parts/names.js'
-import { catalogIndex, catalogOf, categoryName, inLanguage } from './catalog-file.js'
+import { catalogIndex, catalogOf, categoryName, inLanguage } from '../goods/catalog-file.js'
 
 const isText = value => typeof value === 'string'
 const listOf = (source, key) => [source?.file?.[key]].flat().filter(one => isText(one?.id ?? one?.name))

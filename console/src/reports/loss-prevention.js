@@ -8,7 +8,7 @@ import { storeColumn } from '../parts/marks.js'
 import { TransactionsLink } from './transactions/words.js'
 import { present } from './filters.js'
 import { Compared, GroupChart, Groups, column, reportScreen } from './frame.js'
-import { StaffLog } from './staff-log.js'
+import { StaffLog } from '../stores/staff-log.js'
 
 const cashier = hit => hit.cashier_name ?? hit.cashier ?? t('未提供', 'not given')
 

@@ -2,7 +2,7 @@
 import { html } from '../libraries.js'
 import { said, t, word } from '../language.js'
 import { load } from '../api.js'
-import { LastCheck } from '../finance/books-check.js'
+import { LastCheck } from '../ledger/books-check.js'
 import { atLeast, count, lasting, money, signed } from '../format.js'
 import { Chart } from '../parts/charts.js'
 import { Troubles, mayExamine } from '../parts/findings.js'

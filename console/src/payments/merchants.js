@@ -7,7 +7,7 @@ import { mistake, openForm } from '../parts/form.js'
 import { entityName } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
-import { CHANNEL_TENDERS, mayChangeBooks, readEntities } from './words.js'
+import { CHANNEL_TENDERS, mayChangeBooks, readEntities } from '../finance/words.js'
 
 const allStores = () => t('所有门店', 'All stores')
 

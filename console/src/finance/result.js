@@ -9,8 +9,8 @@ import { entityName } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { route } from '../route.js'
 import { may } from '../session.js'
-import { Choice, MONTHS_AHEAD, MONTHS_BACK, Month, change, months, thisMonth } from './filters.js'
-import { Compared, column, reportScreen } from './frame.js'
+import { Choice, MONTHS_AHEAD, MONTHS_BACK, Month, change, months, thisMonth } from '../reports/filters.js'
+import { Compared, column, reportScreen } from '../reports/frame.js'
 
 function MonthFilters({ report }) {
   const { from = report?.from ?? months(-11, 0)[0], to = report?.to ?? thisMonth(), entity = '' } = route.query

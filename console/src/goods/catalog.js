@@ -18,10 +18,10 @@ import {
   withCells,
 } from './catalog-file.js'
 import { saveCatalog } from './catalog-sheet.js'
-import { Settings } from './counter-settings.js'
-import { addRule, removeRule } from './draft.js'
-import { Remove } from './fields.js'
-import { isObject, rulesOf, sections } from './sentences.js'
+import { Settings } from '../offers/counter-settings.js'
+import { addRule, removeRule } from '../offers/draft.js'
+import { Remove } from '../offers/fields.js'
+import { isObject, rulesOf, sections } from '../offers/sentences.js'
 
 const PAGE_ROWS = 20
 const FIRST_SKU = 100001

@@ -14,7 +14,7 @@ import { actionsColumn } from '../parts/row-actions.js'
 import { route } from '../route.js'
 import { may } from '../session.js'
 import { MINOR, change, column, freeText, openCrmForm, section, splitList, timeColumn, today } from '../parts/crm.js'
-import { listInWords } from '../marketing/words.js'
+import { listInWords } from './words.js'
 
 const NAME = {
   name: 'name',

@@ -6,7 +6,7 @@ import { count, lasting, moment } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { Metric, State } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
-import { ActionError, useAction } from './inputs.js'
+import { ActionError, useAction } from '../finance/inputs.js'
 
 const PATH = '/books/checks'
 const POLL_MS = 1000

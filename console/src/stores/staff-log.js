@@ -7,8 +7,8 @@ import { DataTable } from '../parts/data-table.js'
 import { storeColumn } from '../parts/marks.js'
 import { Failure, More } from '../parts/page.js'
 import { route } from '../route.js'
-import { Choice, present } from './filters.js'
-import { column } from './frame.js'
+import { Choice, present } from '../reports/filters.js'
+import { column } from '../reports/frame.js'
 
 const FIRST_ROWS = 10
 
