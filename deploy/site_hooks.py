@@ -24,6 +24,7 @@ HAN_OR_PUNCTUATION = f"{HAN}\u3000-\u303f\uff00-\uffef“”"
 # The search of Material 8 shows so many characters of a text, and finds a Chinese phrase of up to so many.
 TEASER_LENGTH, PHRASE_LENGTH = 320, 8
 
+INTERNALS = "docs/internals/README.md"  # the index of a tab of its own
 CONTRACTS = {"hq": "hq", "till": "openapi"}  # {the folder in api/: the name of its files on the site}
 RENDERER = "swagger-ui-dist@5.36.0"
 RENDERER_SHA256 = "685a2b38b5d6eab2dbc096a8596db11cc7409cdb671d2e3bec8f9b017d0d566b"
@@ -41,8 +42,8 @@ def read(path):
 
 
 def linked_files():
-    """The pages in docs/, and all files to which a chain of links leads from them."""
-    found, waiting = set(), [str(page.relative_to(TOP)) for page in TOP.glob("docs/**/*.md")]
+    """README, the pages in docs/, and all files to which a chain of links leads from them."""
+    found, waiting = set(), ["README.md", *(str(page.relative_to(TOP)) for page in TOP.glob("docs/**/*.md"))]
     while waiting:
         path = waiting.pop()
         if path not in found and (TOP / path).is_file():
@@ -52,14 +53,19 @@ def linked_files():
     return sorted(found)
 
 
+def section_of(index):
+    """A folder's part of the navigation: its index, and the folder's pages in the order in which that names them."""
+    text = read(index)
+    pages = {path: title for title, path in links_of(index, text)
+             if os.path.dirname(path) == os.path.dirname(index) and "/README" not in path}
+    return {text.partition("\n")[0].lstrip("# "): [index, *({title: path} for path, title in pages.items())]}
+
+
 def sections_of(index):
-    """The navigation that an index gives: a section for each heading with a table, and a page for each row."""
-    sections = []
-    for heading, text in re.findall(r"^###? (.+)\n((?:(?!###? ).*\n)*)", read(index), re.M):
-        rows = [links_of(index, row)[0] for row in re.findall(r"^\| \[.*", text, re.M)]
-        if rows:
-            sections.append({heading: [{title: path} for title, path in rows]})
-    return sections
+    """The sections of the other indexes to which this one links."""
+    indexes = [path for _, path in links_of(index, read(index))
+               if path.startswith(os.path.dirname(index)) and path.endswith("/" + os.path.basename(index))]
+    return [section_of(path) for path in indexes if path != INTERNALS]
 
 
 def fetch_renderer():
@@ -111,14 +117,17 @@ def write_reference_pages(folder):
 
 
 def on_config(config):
+    def topics(language):
+        return [f"{page}{language}.md" for page in ("docs/guarantees", "SECURITY", "docs/threat-model",
+                                                    "docs/alternatives")]
+
     config["nav"] = [
-        {"English": [{"Tributary": "README.md"}, {"All pages": "docs/README.md"}, *sections_of("docs/README.md"),
-                     {"Glossary": "docs/glossary.md"}, {"Security": "SECURITY.md"}, {"Changelog": "CHANGELOG.md"},
-                     {"The code": ["CONTRIBUTING.md", "ARCHITECTURE.md", "HACKING.md", "proto/PROTOCOL.md",
-                                   "api/README.md", "schema/README.md"]}]},
-        {"中文": [{"百川归海": "README.zh-CN.md"}, {"文档目录": "docs/README.zh-CN.md"},
-                *sections_of("docs/README.zh-CN.md"), {"安全说明": "SECURITY.zh-CN.md"},
-                "docs/internals/project/benchmarks.zh-CN.md"]}]
+        {"English": [{"Tributary": "README.md"}, "docs/README.md", *sections_of("docs/README.md"), *topics(""),
+                     "docs/glossary.md", "CHANGELOG.md"]},
+        {"中文": [{"百川归海": "README.zh-CN.md"}, "docs/README.zh-CN.md", *sections_of("docs/README.zh-CN.md"),
+                *topics(".zh-CN"), "docs/internals/project/benchmarks.zh-CN.md"]},
+        {"Internals": [INTERNALS, "CONTRIBUTING.md", "ARCHITECTURE.md", "HACKING.md", "proto/PROTOCOL.md",
+                       "api/README.md", "schema/README.md", *sections_of(INTERNALS)]}]
 
 
 def on_files(files, config):

@@ -157,6 +157,37 @@ class Languages(unittest.TestCase):
                     self.assertTrue(anchor == "" or anchor in anchors_of(there))
 
 
+class Indexes(unittest.TestCase):
+    """Each folder's README.md leads to all that belongs to it."""
+
+    AREAS = {os.path.basename(os.path.dirname(path)) for path in find("docs/internals/*/README.md")} - {"project"}
+
+    @staticmethod
+    def paths_of(area):
+        """The paths and patterns in the tables of an area's page."""
+        text = pathlib.Path(TOP, "docs/internals", area, "README.md").read_text("utf-8")
+        return re.findall("`(.+?)`", "".join(re.findall(r"(?m)^\| (?!design|see also).*", text)))
+
+    def test_each_page_is_in_its_folder_s_index(self):
+        for path in find("docs/**/*.md"):
+            folder, name = os.path.split(path)
+            index = "README.zh-CN.md" if "zh-CN" in name and "internals" not in folder else "README.md"
+            if not name.startswith("README") and name != "benchmarks.zh-CN.md":
+                self.assertIn(f"]({name}", pathlib.Path(TOP, folder, index).read_text("utf-8"), path)
+
+    def test_each_path_on_an_area_s_page_exists(self):
+        self.assertEqual([(area, path) for area in self.AREAS for path in self.paths_of(area) if not find(path)], [])
+
+    def test_each_file_of_contract_schema_and_console_is_in_an_area_and_on_a_page(self):
+        named = {file for area in self.AREAS for path in self.paths_of(area)
+                 for file in find(path + "**" * path.endswith("/"))}
+
+        for top in ("api/hq", "schema", "console/src"):
+            folders = {path.split("/")[-2] for path in find(f"{top}/*/")} - {"common", "parts"}
+            self.assertLessEqual(folders, self.AREAS, top)
+            self.assertEqual({file for area in folders for file in find(f"{top}/{area}/**/*.*")} - named, set())
+
+
 @pytest.mark.extended
 @unittest.skipUnless(os.path.exists("/var/lib/dpkg/info/mkdocs-material.list"), "mkdocs-material is not installed")
 class Site(unittest.TestCase):
@@ -231,8 +262,8 @@ class Site(unittest.TestCase):
         driver, url = self.browse()
 
         # The Chinese word stands in the middle of a phrase there.
-        for page, words, expected in (("index", "电子钱包", "README.zh-CN.html"),
-                                      ("README.zh-CN", "电子钱包", "README.zh-CN.html"),
+        for page, words, expected in (("index", "电子钱包", "docs/alternatives.zh-CN.html"),
+                                      ("README.zh-CN", "电子钱包", "docs/alternatives.zh-CN.html"),
                                       ("README.zh-CN", "pngquant", "docs/internals/project/site.html")):
             with self.subTest(page=page, words=words):
                 if driver.current_url != f"{url}/{page}.html":
@@ -363,6 +394,6 @@ def make_test(path):
     return test
 
 
-for _path in sorted(set(all_pages()) - PACKAGED - {FAILOVER}):
+for _path in sorted(set(all_pages()) - PACKAGED - {FAILOVER, *find("docs/**/README.md")}):
     _name = re.sub(r"\W", "_", os.path.basename(_path)[:-3]).lower()
     setattr(Commands, f"test_{_name}", make_test(_path))
