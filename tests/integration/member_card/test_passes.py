@@ -1,4 +1,4 @@
-"""HQ gives passes and member codes, and ends them. Each attacker of the table in SECURITY.md takes what its row says,
+"""HQ gives passes and member codes, and ends them. Each attacker of the threat model's table takes what its row says,
 and no more. The tests act as trib-crm and as the tills of real stores; test_code_wants.py has modified hosts."""
 
 import concurrent.futures
