@@ -108,7 +108,7 @@ paths:
         - name: cursor
           in: query
           description: '`next_cursor` of the previous page, unchanged; absent or empty: the newest.'
-          schema: {type: string, default: ''}
+          schema: {type: string, maxLength: 64, default: ''}
         - name: limit
           in: query
           description: Most activities on a page.

@@ -269,7 +269,7 @@ paths:
         - name: day
           in: query
           description: 'Absent or empty: the present business day.'
-          schema: {type: string, default: ''}
+          schema: {type: string, maxLength: 10, default: ''}
         - name: verb
           in: query
           description: Only orders of this verb. `refund` includes cancels.
@@ -277,7 +277,7 @@ paths:
         - name: cursor
           in: query
           description: '`next_cursor` of the previous page, unchanged; absent or empty: the newest.'
-          schema: {type: string, default: ''}
+          schema: {type: string, maxLength: 64, default: ''}
         - name: limit
           in: query
           description: Most orders on a page.

@@ -100,7 +100,7 @@ paths:
         - name: order_no
           in: query
           description: 'Absent: all payments that are `pending` or `paid`.'
-          schema: {type: string}
+          schema: {type: string, maxLength: 64}
         - name: lane
           in: query
           description: 'Of an order whose number starts anew each day: its till. Absent: this till.'
@@ -164,7 +164,7 @@ paths:
           in: path
           required: true
           description: The payment's number.
-          schema: {type: string}
+          schema: {type: string, maxLength: 64}
           example: SP00000073F9A0C41D27B8E65A1C4
       responses:
         '200':

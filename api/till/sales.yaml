@@ -547,7 +547,7 @@ components:
             memberships:
               type: array
               maxItems: 20
-              items: {type: string, minLength: 1}
+              items: {type: string, minLength: 1, maxLength: 64}
               description: The ids of their plans.
             top_up: {$ref: '#/components/schemas/Minor', description: The largest payment for a top-up or a package.}
             sale: {type: boolean, description: 'Whether one of them is a sale, such as the use of a package.'}

@@ -1045,7 +1045,7 @@ components:
         A member must meet all conditions. A list means any of its items. Counting, saving and proposing refuse an
         unknown name with 400 `no_such_tier` or `no_such_store`.
       properties:
-        stage: {type: array, items: {$ref: '#/components/schemas/Stage'}}
+        stage: {type: array, items: {$ref: '#/components/schemas/Stage'}, maxItems: 200}
         big: {type: boolean}
         dormant: {type: boolean}
         risk: {$ref: '#/components/schemas/SegmentRange', description: From 0 to 1.}
@@ -1055,12 +1055,13 @@ components:
         spend: {$ref: '#/components/schemas/SegmentRange', description: 'Fen, in the last 365 days.'}
         balance: {$ref: '#/components/schemas/SegmentRange', description: Fen.}
         points: {$ref: '#/components/schemas/SegmentRange'}
-        tier: {type: array, items: {type: string}}
-        home_store: {type: array, items: {type: string}}
-        status: {type: array, items: {type: string, enum: [active, blocked, closed]}}
+        tier: {type: array, items: {type: string, maxLength: 48}, maxItems: 200}
+        home_store: {type: array, items: {type: string, maxLength: 48}, maxItems: 200}
+        status: {type: array, items: {type: string, enum: [active, blocked, closed]}, maxItems: 200}
         category:
           type: array
-          items: {type: string}
+          items: {type: string, maxLength: 259}
+          maxItems: 200
           description: The member has bought one of these, and has not returned all of it.
         opened:
           type: object
@@ -1074,11 +1075,11 @@ components:
           properties:
             min: {type: string, format: date}
             max: {type: string, format: date}
-        store: {type: array, items: {type: string}}
-        region: {type: array, items: {type: integer}}
+        store: {type: array, items: {type: string, maxLength: 48}, maxItems: 200}
+        region: {type: array, items: {type: integer}, maxItems: 200}
         tags:
           type: array
-          items: {type: string, description: 'Up to 48 bytes: letters, `_`, `-` and at most six digits.'}
+          items: {type: string, maxLength: 48, description: 'Up to 48 bytes: letters, `_`, `-` and at most six digits.'}
           minItems: 1
           maxItems: 20
       additionalProperties: false

@@ -326,7 +326,10 @@ components:
           required: [template, data]
           properties:
             template: {type: string, minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9_.-]+$'}
-            data: {type: object, additionalProperties: {type: string}, x-checked-by: template_check}
+            data:
+              type: object
+              additionalProperties: {type: string, minLength: 1, maxLength: 600}
+              x-checked-by: template_check
             subscription: {type: boolean}
           additionalProperties: false
       additionalProperties: false

@@ -156,7 +156,7 @@ paths:
                   x-multiline: true
                 lists:
                   type: object
-                  additionalProperties: {type: [string, array]}
+                  additionalProperties: {type: [string, array], maxLength: 8388608}
                   description: >-
                     The texts of price lists and of the catalog, by their names. An edited one may be a list of pieces
                     instead: texts, and ranges `[from, to]` of the bytes that it has in that version or proposal.
@@ -226,7 +226,7 @@ paths:
                   x-multiline: true
                 lists:
                   type: object
-                  additionalProperties: {type: [string, array]}
+                  additionalProperties: {type: [string, array], maxLength: 8388608}
                   description: >-
                     The texts of price lists and of the catalog, by their names. An edited one may be a list of pieces
                     instead: texts, and ranges `[from, to]` of the bytes that it has in that version or proposal.

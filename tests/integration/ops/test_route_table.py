@@ -51,6 +51,32 @@ class Merge(unittest.TestCase):
                 contracts.merge({"a.yaml": first, "b.yaml": text})
 
 
+def unbounded(contract, node, where, seen):
+    """The places in a part of a contract whose strings may have any length."""
+    if isinstance(node, dict) and "$ref" in node and node["$ref"] not in seen:
+        _, _, kind, name = node["$ref"].split("/")
+        yield from unbounded(contract, contract["components"][kind][name], name, seen | {node["$ref"]})
+    if isinstance(node, dict) and node.get("in") != "header":  # all headers together have a bound
+        is_bounded = (node.keys() & {"maxLength", "enum", "const"} or routes.FORMATS.get(str(node.get("format")),
+                      (None, None))[1] or not re.search(r"[*+]|,}|[^$]$", str(node.get("pattern"))))
+        if "string" in node.get("type", ()) and not is_bounded:
+            yield where
+        for key in node.keys() - {"examples", "example"}:
+            yield from unbounded(contract, node[key], f"{where}.{key}", seen)
+    for item in node if isinstance(node, list) else ():
+        yield from unbounded(contract, item, where, seen)
+
+
+class Bounds(unittest.TestCase):
+    def test_each_string_of_a_request_has_a_bound(self):
+        """Also where a handler checks it in place of the validator, and in the tills' contract."""
+        for contract in map(contracts.load, ("hq", "till")):
+            requests = {f"{method} {path}": [call.get("parameters"), call.get("requestBody")]
+                        for path, calls in contract["paths"].items() for method, call in calls.items()}
+
+            self.assertEqual(set(unbounded(contract, requests | {"seed": {"type": "string"}}, "", set())), {".seed"})
+
+
 class Generator(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
