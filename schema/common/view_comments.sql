@@ -9,7 +9,8 @@ DECLARE
 BEGIN
 	FOR c IN SELECT attrelid::regclass AS view, attname, words FROM (VALUES
 		('store', 'The store''s code, or HQ. 门店编号，HQ 为总部。'),
-		('account', 'The customer''s account. 顾客的账户。'),
+		('account', 'The customer''s account; book.format_account() gives its number. '
+			'顾客的账户，book.format_account() 可将其转为账户号。'),
 		('incarnation',
 			'The incarnation of the store''s host, which rises with each replacement. '
 			'门店主机的代次，每更换一次加一。'),

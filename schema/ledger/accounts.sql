@@ -15,6 +15,13 @@ CREATE OR REPLACE FUNCTION trib.parse_account(written text) RETURNS uuid LANGUAG
 	FROM digits
 $$;
 
+-- trib.parse_account() and trib.format_account() for the logins for reports, which cannot use the schema trib. The
+-- views of `book` write an account as a uuid, because only that finds its rows by an index.
+CREATE OR REPLACE FUNCTION book.parse_account(written text) RETURNS uuid LANGUAGE sql STABLE
+	RETURN trib.parse_account(written);
+CREATE OR REPLACE FUNCTION book.format_account(account uuid) RETURNS text LANGUAGE sql IMMUTABLE
+	RETURN trib.format_account(account);
+
 -- Returns the account into which `of` was merged, or `of` itself.
 CREATE OR REPLACE FUNCTION trib.root(of uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
 BEGIN

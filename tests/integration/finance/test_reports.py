@@ -56,6 +56,17 @@ class Reports(unittest.TestCase):
         return self.chain.sql(f"set session authorization {role}; select * from book.{view}")
 
     @pytest.mark.slow
+    def test_a_login_for_reports_converts_between_both_forms_of_an_account(self):
+        found = self.chain.till("0101", "POST", "/v1/cards/search", {"card_no": "60101"})[2]
+        account = found["accounts"][0]["account"]
+
+        rows = self.chain.sql("set session authorization region1;"
+                              " select book.format_account(account), principal, book.parse_account('60101')"
+                              f" from book.account_balance where account = book.parse_account('{account}')")
+
+        self.assertEqual(rows, [[account, "3800", ""]])
+
+    @pytest.mark.slow
     def test_finance_sees_every_view_whole(self):
         for view in self.views:
             with self.subTest(view=view):
