@@ -54,7 +54,7 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 		c->is_over = true;
 		doctor_add(c->e->findings, DOCTOR_PROBLEM, "database",
 			   c->is_committing ? "db_commit_hangs" : "db_away", "{s:s}", "detail",
-			   "a query takes too long");
+			   "query_timeout");
 		c->done(c->e);
 	}
 	db_destroy(c->db); /* this fails the query that is under way */

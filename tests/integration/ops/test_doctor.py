@@ -48,6 +48,13 @@ class Words(unittest.TestCase):
             self.assertIn("stores", keys)
             self.assertEqual({key for key in keys if keys.count(key) > 1}, set())
 
+    def test_no_fact_is_a_sentence_of_ours_which_would_lack_its_chinese(self):
+        calls = re.findall(r"\bdoctor_add\([^;]*", self.read(*(f"{top}/**/*.c" for top in (
+            "common", "store-agent", "relay", "hq", "crm", "ctl"))))
+
+        self.assertGreater(len(calls), 100)
+        self.assertEqual(re.findall(r'"[A-Za-z]+ [a-z]+ [a-z][^"]*"', "".join(calls)), [])
+
     def test_each_code_has_its_texts_and_each_fact_in_them_is_reported(self):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
                          "ctl/doctor/doctor_host.c", "ctl/doctor/doctor_domains.c", "ctl/commands/doctor.c",
