@@ -1,4 +1,4 @@
-"""Changes a copy of this tree as the next release might, by the recipes in ledger.md and release/upgrades.md of
+"""Changes a copy of this tree as the next release might, by the recipes in ledger.md and operation/upgrades.md of
 docs/internals:
 
 * The journal gets the column `account.note`, and the table `sale_index` with a row for each sale of an account.
