@@ -397,7 +397,11 @@ class Output(Tribctl):
                               stderr=subprocess.PIPE, text=True, check=True, timeout=60,
                               env={"NO_COLOR": "1"})
         os.close(side)
-        return os.read(main, 65536).decode().split("\r\n"), done.stderr
+        shown = b""
+        with contextlib.suppress(OSError):  # a terminal delivers its text in pieces, and then fails with EIO
+            while piece := os.read(main, 65536):
+                shown += piece
+        return shown.decode().split("\r\n"), done.stderr
 
     def test_an_approver_sees_how_much_who_and_why_in_80_columns(self):
         row = {"id": 1, "state": "waiting", "subject": {"kind": "account", "id": "A" * 26}, "action": "adjust",
