@@ -462,6 +462,8 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	standby_start(&hq);
 	replica_start(&hq);
 	ev_run(hq.loop, 0);
+	/* Also after a failure, the callbacks that run below must not send to a relay. */
+	hq.is_stopping = true;
 	standby_stop();
 	backup_stop();
 	status = hq.has_failed ? 1 : 0;
