@@ -17,15 +17,16 @@ TOP = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(TOP / "common"))
 from sql_header import SqlError, SqlFile, c_string
 
-RESERVED = {"caller", "caller_regions", "now", "now_ms", "request_body"}
+RESERVED = {"caller", "caller_regions", "caller_store", "caller_staff", "now", "now_ms", "request_body"}
 FOLDERS = {"hq": "hq/api", "crm": "crm/io/api"}
 READERS = {"reader", "quick_reader", "replica"}  # the connections of HQ that hide other regions
+STAFF_RIGHTS = set(json.loads((TOP / "api/words.json").read_text("utf-8"))["staff_right"])
 MAX_PROPERTIES = 40  # BODY_SCOPE_MAX_FIELDS
 
 CALL_KEYWORDS = {
     "operationId", "tags", "summary", "description", "security", "parameters", "requestBody", "responses", "x-title",
     "x-rights", "x-flags", "x-handler", "x-statement", "x-crm-handler", "x-crm-statement", "x-connection", "x-answer",
-    "x-arguments",
+    "x-arguments", "x-counter",
 }
 PARAMETER_KEYWORDS = {"name", "in", "description", "required", "schema", "explode"}
 SCHEMA_KEYWORDS = {"type", "description", "default", "examples"}
@@ -39,6 +40,12 @@ TYPE_KEYWORDS = {
     "array": {"items", "minItems", "maxItems"},
     "object": {"properties", "required", "additionalProperties"},
 }
+
+# What a call with x-counter may have. A stolen host can make it, so it must move no value and return no phone number.
+COUNTER_FLAGS = {"regional", "reads", "logged", "costly", "summed"}
+COUNTER_RIGHTS = {"stores", "propose"}  # of users who make the same call
+COUNTER_BARRED_FORMATS = {"account", "card-number", "password"}
+COUNTER_BARRED_NAMES = re.compile(r"(^|_)(phones?|mobile|card_no|pin)($|_)")
 
 PRINTABLE = ("只能是英文字母、数字和符号，不能有空格", "must be printable ASCII without spaces")
 STORE_CODE = ("STORE_CODE", 15, ("须为门店编号，如 0101", "must be a store's code, such as 0101"))
@@ -196,8 +203,42 @@ class Table:
                 "a GET must read on a connection that hides other regions")
         require(answer == "row" or (answer == "page" and "limit" in supplied), where,
                 "x-answer is row, or page with the parameter limit")
+        # Only HQ's readers hide the other stores by themselves.
+        require("x-counter" not in call or (self.daemon == "hq" and connection in READERS)
+                or {"caller_store", "caller_regions"} & set(found[0].parameters), where,
+                f"with x-counter, the statement {name} must use caller_store or caller_regions")
         return {"handler": f"call_run_for_{answer}", "connection": f"via_{connection}",
                 "statement": f"{{ {c_string(found[0].text)}, {self.names(found[0].parameters)} }}"}
+
+    def schemas_in(self, schema, name=""):
+        """(name, schema) of a schema and of all that it contains."""
+        s = self.resolve(schema)
+        yield name, s
+        for member, inner in s.get("properties", {}).items():
+            yield from self.schemas_in(inner, member)
+        for keyword in ("items", "additionalProperties", "allOf", "anyOf", "oneOf"):
+            for inner in s[keyword] if isinstance(s.get(keyword), list) else [s.get(keyword)]:
+                if isinstance(inner, dict):
+                    yield from self.schemas_in(inner, name)
+
+    def check_counter(self, method, call, parts, where):
+        """Refuse x-counter on a call whose description shows that a stolen host must not make it."""
+        where, flags = f"{where} x-counter", set(call.get("x-flags", []))
+        require(call["x-counter"] in {"any", *STAFF_RIGHTS}, where, "it must be an employee's right, or any")
+        require("regional" in flags, where, "it needs the flag regional")
+        barred = sorted(flags - COUNTER_FLAGS | set(call["x-rights"]) - COUNTER_RIGHTS)
+        require(not barred, where, f"it excludes the flag or right {', '.join(barred)}")
+        require("202" not in call["responses"], where, "it excludes dual approval")
+        headers = [p["name"] for p in map(self.resolve, call.get("parameters", [])) if p["in"] == "header"]
+        require(not is_write(method, call) or "Idempotency-Key" in headers, where, "a write needs Idempotency-Key")
+        content = self.resolve(call["responses"][min(call["responses"])]).get("content", {})
+        require(list(content) == ["application/json"], where, "the answer must be JSON")
+        for part in (*parts.values(), content["application/json"]["schema"]):
+            for name, s in self.schemas_in(part):
+                require(s.get("type") != "object" or set(s) & {"properties", "additionalProperties"}, where,
+                        f"the members of {name or 'the answer'} must be described")
+                require(s.get("format") not in COUNTER_BARRED_FORMATS and not COUNTER_BARRED_NAMES.search(name),
+                        where, f"{name} may be an account, a card, a secret or a phone number")
 
     def route(self, method, path, call):
         where = f"{method.upper()} {path}"
@@ -208,7 +249,10 @@ class Table:
         if self.daemon == "hq":
             fields["rights"] = " | ".join(f"RIGHT_{right.upper()}" for right in call["x-rights"])
             fields["flags"] = " | ".join(f"ROUTE_{flag.upper()}" for flag in flags)
+            fields["counter_right"] = "x-counter" in call and c_string(call["x-counter"])
         parts = self.parts(path, call, where)
+        if "x-counter" in call:
+            self.check_counter(method, call, parts, where)
         arguments = [(name, self.resolve(s)) for p in parts.values() for name, s in p.get("properties", {}).items()]
         supplied = [name for name, _ in arguments] + [*call.get("x-arguments", {}), *RESERVED]
         twice = sorted({name for name in supplied if supplied.count(name) > 1})
@@ -246,6 +290,11 @@ class Table:
     def header(self):
         """The text of HANDLERS.h. Call source() first."""
         return "#pragma once\n" + "".join(f"call_handler {name};\n" for name in sorted(self.handlers))
+
+
+def is_write(method, call):
+    """As route_changes() in HQ's gate."""
+    return method != "get" and "reads" not in call.get("x-flags", [])
 
 
 def is_of_crm(call):

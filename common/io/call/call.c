@@ -2,10 +2,12 @@
 
 #include <sodium.h>
 #include <stdalign.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "common/core/staff.h"
 #include "common/io/date.h"
 #include "common/io/xalloc.h"
 
@@ -199,6 +201,17 @@ static void set_time(struct call *c)
 	call_set_int(c, "now_ms", (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000);
 }
 
+/* trib-crm gets only the caller's name from HQ, so both daemons take the store and the employee from it. */
+static void set_counter(struct call *c, const char *caller)
+{
+	char store[STORE_CODE_MAX], staff[STAFF_NO_MAX + 1];
+	bool is_counter = sscanf(caller, "(%15[^/ ]/%12[0-9])", store, staff) == 2;
+
+	_Static_assert(sizeof(store) == 16 && sizeof(staff) == 13, "the format has these widths");
+	call_set_text(c, "caller_store", is_counter ? store : NULL);
+	call_set_text(c, "caller_staff", is_counter ? staff : NULL);
+}
+
 struct call *call_create(struct http_request *req, const struct route *route,
 			 const struct call_errors *errors, const char *caller, const char *regions)
 {
@@ -210,6 +223,7 @@ struct call *call_create(struct http_request *req, const struct route *route,
 						       json_object()));
 	call_set_text(c, "caller", caller);
 	call_set_text(c, "caller_regions", regions);
+	set_counter(c, caller);
 	set_time(c);
 	return c;
 }

@@ -24,6 +24,9 @@
 
 #define CALL_MAX_PARAMETERS 24
 
+/* The name of a caller at a counter, from the store's code and the staff number. No user's name has brackets. */
+#define CALL_COUNTER_NAME "(%s/%s)"
+
 struct call;
 
 /* A statement of a .sql file, with the names of its parameters. The list ends with NULL. */
@@ -52,6 +55,7 @@ typedef void call_connection(struct call *c, const struct bound_statement *s, db
 struct route {
 	const char *method, *pattern;
 	unsigned rights, flags; /* at HQ; see hq/api/routes.h */
+	const char *counter_right; /* at HQ: `x-counter`. NULL: no counter may make this call */
 	const struct schema *path, *query, *body; /* objects, with a property for each argument */
 	bool is_upload; /* only a child process may parse and validate the body */
 	const char *constants; /* `x-arguments` as JSON, or NULL */
@@ -95,7 +99,8 @@ const struct route *route_find(const struct route *table, const struct http_requ
 			       enum code *ret_why_not);
 
 /* Create a call with the reserved arguments `caller`, `caller_regions` ("1,2" or "all"), `now`
- * (RFC 3339) and `now_ms`. No request can set these. The gate sets the daemon. */
+ * (RFC 3339), `now_ms`, and `caller_store` and `caller_staff`, which are null unless the caller is a
+ * CALL_COUNTER_NAME. No request can set these. The gate sets the daemon. */
 struct call *call_create(struct http_request *req, const struct route *route,
 			 const struct call_errors *errors, const char *caller, const char *regions);
 

@@ -85,8 +85,8 @@ class Generator(unittest.TestCase):
         cls.statements = routes.SqlFile(str(path)).statements
         cls.contract = json.loads(pathlib.Path(BUILD, "api/hq.json").read_text("utf-8"))
 
-    def source(self, call):
-        return routes.Table(self.contract | {"paths": {"/v1/codes": {"get": call}}}, "hq", self.statements).source()
+    def source(self, call, method="get"):
+        return routes.Table(self.contract | {"paths": {"/v1/codes": {method: call}}}, "hq", self.statements).source()
 
     def test_a_list_needs_only_the_contract_and_a_statement(self):
         self.assertRegex(self.source(CALL), r'"/v1/codes".*RIGHT_STORES.*call_run_for_page.*via_reader.*LIMIT \$3')
@@ -120,6 +120,35 @@ class Generator(unittest.TestCase):
         for words, call in mistakes.items():
             with self.assertRaisesRegex(routes.ContractError, f"^GET /v1/codes.*{words}", msg=words):
                 self.source(call)
+
+    def test_a_call_is_refused_for_counters_if_a_stolen_host_must_not_make_it(self):
+        def answer(schema, status="200", kind="application/json"):
+            return {"responses": {status: {"content": {kind: {"schema": schema}}}}}
+
+        def rows(**properties):
+            items = {"allOf": [{"type": "object", "properties": properties}]}
+            return {"type": "object", "properties": {"items": {"type": "array", "items": items}}}
+
+        sound = {"x-counter": "stock", "x-flags": ["regional"], **answer(rows(store={"type": "string"}))}
+        keyed = {"parameters": [*CALL["parameters"], {"$ref": "#/components/parameters/key"}]}
+        mistakes = [
+            ("an employee's right", "get", {"x-counter": "stores"}),
+            ("needs the flag regional", "get", {"x-flags": []}),
+            ("excludes the flag or right open", "get", {"x-flags": ["regional", "open"]}),
+            ("excludes the flag or right cards", "get", {"x-rights": ["cards"]}),
+            ("excludes dual approval", "post", keyed | answer(rows(), "202")),
+            ("a write needs Idempotency-Key", "post", {}),
+            ("must use caller_store", "post", keyed | {"x-connection": "writer"}),
+            ("must be JSON", "get", answer(rows(), kind="text/csv")),
+            ("members of the answer", "get", answer({"type": "object"})),
+            ("member_phone may be", "get", answer(rows(member_phone={"type": "string"}))),
+            ("whose may be", "get", with_filter("whose", type="string", format="account") | sound),
+        ]
+
+        self.assertIn('.counter_right = "stock"', self.source(CALL | sound))
+        for words, method, change in mistakes:
+            with self.assertRaisesRegex(routes.ContractError, f"/v1/codes.*x-counter.*{words}", msg=words):
+                self.source(CALL | sound | change, method)
 
     def test_a_call_gives_no_more_coupons_than_one_transaction_can_hold(self):
         most = re.search(r"#define COUPON_PAGE (\d+)", pathlib.Path(TOP, "hq/io/cards/coupons.h").read_text("utf-8"))
