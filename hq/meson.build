@@ -111,6 +111,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'api/crm/rewards.c',
   'api/crm/settings.c',
   'api/connections.c',
+  'api/counter_calls.c',
   'api/crm_client.c',
   'api/entry_change.c',
   'api/names.c',
@@ -330,6 +331,7 @@ hq_sql = sql_header.process(
   'api/names.sql',
   'api/action_writer.sql',
   'api/api_resume.sql',
+  'api/counter_calls.sql',
   'api/gate.sql',
   'api/admin/doctor_books.sql',
   'api/admin/doctor_alerts.sql',
@@ -489,6 +491,6 @@ cracklib = cc.find_library('crack', has_headers: 'crack.h')
 hq_routes = custom_target('hq_routes', output: ['routes.c', 'handlers.h'], depfile: 'routes.d',
   command: [make_routes, 'hq', '@OUTPUT@', '@DEPFILE@'], depend_files: routes_inputs)
 
+hq_dependencies = [hq_core, common_client, common_import, common_call, common_sandbox, cracklib]
 trib_hq = executable('trib-hq', hq_sources, hq_sql, hq_routes, schema_known,
-  dependencies: [hq_core, common_client, common_import, common_call, common_sandbox, cracklib],
-  c_args: console_args, install: true)
+  dependencies: hq_dependencies, c_args: console_args, install: true)

@@ -20,6 +20,7 @@
 #include "hq/api/action_writer.h"
 #include "hq/api/api.h"
 #include "hq/api/admin/daemon_metrics.h"
+#include "hq/api/counter_calls.h"
 #include "hq/api/crm/payment_questions.h"
 #include "hq/api/export.h"
 #include "hq/api/finance/liability_report.h"
@@ -331,6 +332,7 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .refills_due = refills_wake,
 				       .card_asked = cards_on_ask,
 				       .payment_asked = payment_questions_on_want,
+				       .counter_called = counter_calls_run,
 				       .incarnation_asked = incarnations_on_request,
 				       .pool_grew = hq_wants_look_again,
 				       .down_extended = relays_down_extended,

@@ -15,6 +15,8 @@ info:
     regional manager sees only their regions. The administrator's token has all rights until a second user may approve;
     then it manages users, and reads the log and the doctor's findings.
 
+    * **Counters** make the calls that have `x-counter` through their store's agent, for an employee with that right.
+
     * **Dual approval**: a call that needs approval is answered with 202 and a proposal. An approved proposal has been
     carried out when it has an `outcome`; `why` there says what could not be done.
 

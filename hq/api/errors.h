@@ -71,6 +71,12 @@ struct http_request;
 	  "已启用双人审批，管理员令牌只能管理用户。请使用个人令牌。", \
 	  "Now that a second user may approve, the administrator's token only manages users. Use " \
 	  "your own token.") \
+	X(HQ_ERROR_NOT_FOR_COUNTERS, 403, "forbidden", \
+	  "收银端不能执行此操作，请使用管理后台。", \
+	  "A counter cannot do this. Use the console.") \
+	X(HQ_ERROR_STAFF_LACKS_RIGHT, 403, "forbidden", \
+	  "该员工没有此项权限，或已被停用。请换有权限的员工登录。", \
+	  "This employee lacks the right, or is disabled. Have an employee with the right sign in.") \
 	X(HQ_ERROR_NEEDS_ADMIN, 403, "forbidden", \
 	  "只有负责人和管理员令牌可以管理用户。", \
 	  "Only an owner or the administrator's token manages users.") \

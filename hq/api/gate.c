@@ -17,6 +17,7 @@
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
 #include "hq/api/action_subject.h"
+#include "hq/api/counter_calls.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
@@ -119,6 +120,20 @@ void api_keep_alive(const struct hqd *h, struct user_token *session)
 	session->idle_ms = hq_mono_ms() + 1000 * config_int(h->config, "hq", "console_idle_s");
 }
 
+/* The name has the store, so each employee of each store has Idempotency-Keys of their own. */
+static void identify_counter(struct caller *c, const struct http_request *req)
+{
+	char staff[STAFF_NO_MAX + 1];
+
+	c->kind = CALLER_UNAUTHENTICATED;
+	if (!counter_calls_identify(req, c->store, staff))
+		return;
+	c->kind = CALLER_COUNTER;
+	snprintf(c->name, sizeof(c->name), CALL_COUNTER_NAME, c->store, staff);
+	snprintf(c->scope, sizeof(c->scope), "store:%s", c->store);
+	c->address[0] = '\0'; /* it would be HQ's own */
+}
+
 static void identify(struct caller *c, const struct http_request *req)
 {
 	struct user_token *token;
@@ -126,6 +141,10 @@ static void identify(struct caller *c, const struct http_request *req)
 
 	c->rights = c->command = 0;
 	c->is_signed_in = false;
+	if (counter_calls_has_ticket(req)) {
+		identify_counter(c, req);
+		return;
+	}
 	if (u != NULL && !users_has_ended(token)) {
 		if (token->idle_ms != 0 && console_is_active(req))
 			api_keep_alive(c->h, token);
@@ -287,11 +306,27 @@ static bool check_recent_sign_in(struct http_request *req)
 	return false;
 }
 
+/* CC1 and CC3. False: the request has been answered. */
+static bool check_counter_route(struct http_request *req, const struct route *r)
+{
+	if (r->counter_right == NULL)
+		api_refuse(req, HQ_ERROR_NOT_FOR_COUNTERS);
+	else if (!counter_calls_has_right(req, r->counter_right))
+		api_refuse(req, HQ_ERROR_STAFF_LACKS_RIGHT);
+	else if (route_changes(r) && http_header(req, "Idempotency-Key") == NULL)
+		api_reply_error(req, CODE_MISSING_FIELD, "key", NULL);
+	else
+		return true;
+	return false;
+}
+
 /* False: the request has been answered. */
 static bool check_route(struct http_request *req, const struct route *r)
 {
 	struct caller *c = api_caller(req);
 
+	if (c->kind == CALLER_COUNTER)
+		return check_counter_route(req, r);
 	if (r->flags & c->command)
 		c->rights |= r->rights;
 	if (r->flags & c->command & ROUTE_RESTORE) /* usually the restore has opened it already */
@@ -458,7 +493,8 @@ void api_on_request(void *ctx, struct http_request *req)
 	struct caller *c = api_caller(req);
 	enum code why_not;
 	const struct route *r = route_find(h->up->routes, req, &why_not);
-	bool is_open = r != NULL && (r->flags & ROUTE_OPEN);
+	/* A counter's call that has ended meanwhile must not continue as an anonymous one. */
+	bool is_open = r != NULL && (r->flags & ROUTE_OPEN) && !counter_calls_has_ticket(req);
 
 	if (monitor_on_request(&h->monitor, req))
 		return;

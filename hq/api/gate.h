@@ -19,6 +19,7 @@ enum caller_kind {
 	CALLER_LATE, /* with a token that has ended */
 	CALLER_ADMIN,
 	CALLER_USER,
+	CALLER_COUNTER, /* an employee at a counter, who has no user's rights: see counter_calls.h */
 };
 
 struct caller { /* exists until the request is answered */
@@ -27,6 +28,7 @@ struct caller { /* exists until the request is answered */
 	char name[USER_NAME_MAX + 1];
 	char address[64];
 	char scope[SCOPE_BYTES];
+	char store[STORE_CODE_MAX]; /* of a counter; otherwise "" */
 	unsigned rights;
 	/* ROUTE_SETUP or ROUTE_RESTORE, if the caller is that command of root; otherwise 0. It is the
 	 * administrator, and may also make the calls with this flag. */

@@ -22,6 +22,7 @@
 #include "common/io/link/link.h"
 #include "common/io/worker.h"
 #include "down.pb-c.h"
+#include "member.pb-c.h"
 #include "hq/core/growing.h"
 #include "hq/core/ingest.h"
 #include "hq/core/recovery.h"
@@ -164,6 +165,8 @@ struct hq_stream {
 	struct hq_former_relay *former_relays; /* owned */
 	unsigned n_member_asks; /* that are not answered yet */
 	unsigned n_payment_asks; /* the same */
+	unsigned n_counter_calls; /* that it has started in its present minute */
+	int64_t counter_calls_until_ms; /* when that minute ends, by hq_mono_ms() */
 	const struct hq_stream *branch_of; /* as its certificate says; or NULL */
 	struct run run; /* the newest that a host of it has claimed */
 	ProtobufCBinaryData claim; /* a Signed Health with that; owned */
@@ -235,6 +238,9 @@ struct route;
 /* Gets the code of a refusal, or else a Signed IncarnationAnswer. */
 typedef void incarnation_answered(void *ctx, const char *refused, const void *answer, size_t len);
 
+/* Gets the status and the body for a MemberAnswer. The body is borrowed, or NULL. Status 0: there is no answer. */
+typedef void counter_answered(void *ctx, int status, const char *body);
+
 /* Functions of higher folders that lower folders need. run.c fills this table before anything runs,
  * so that no folder calls one above it directly. */
 struct hq_up {
@@ -290,6 +296,10 @@ struct hq_up {
 
 	/* The same with `payment_ask`. */
 	void (*payment_asked)(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
+
+	/* A verified want has a counter's call, which must stay valid until done(). That runs once, maybe later. */
+	void (*counter_called)(struct hqd *h, struct hq_stream *from,
+			       const Trib__V1__CounterCall *m, counter_answered *done, void *ctx);
 
 	/* Stranded value was released: wants that wait may be served now. */
 	void (*pool_grew)(void);

@@ -354,6 +354,18 @@ static void list_birthdays(struct question *q)
 		 on_page, q);
 }
 
+/* ---- a counter's call of the API ---- */
+
+static void on_called(void *ctx, int status, const char *body)
+{
+	struct question *q = ctx;
+
+	q->answer.has_status = 1;
+	q->answer.status = (uint32_t)status;
+	q->answer.body = (char *)(uintptr_t)body;
+	end(q, status != 0);
+}
+
 void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 {
 	struct question *q = xmalloc(sizeof(*q));
@@ -369,6 +381,8 @@ void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 		q->ask = member_post_open(&keys, &trib__v1__member_ask__descriptor, w->member_ask);
 	if (q->ask == NULL || q->ask->reply_key.len != MEMBER_POST_KEY_BYTES)
 		end(q, false);
+	else if (q->ask->call != NULL)
+		hq_wants.h->up->counter_called(hq_wants.h, s, q->ask->call, on_called, q);
 	else if (q->ask->n_changes > 0)
 		keep_changes(q, &keys);
 	else if (q->ask->n_staff_events > 0)
