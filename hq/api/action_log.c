@@ -154,7 +154,9 @@ static void add(const struct http_request *req, struct action a, action_written 
 	char call[CALL_BYTES], route[CALL_BYTES];
 	char *named = NULL;
 
-	if (a.id == NULL)
+	if (a.id == NULL && c->kind == CALLER_COUNTER) /* whichever store its request names */
+		named = sqljson_finish(json_pack("{s:s}", "store", c->store));
+	else if (a.id == NULL)
 		named = action_subject_of(c->h, req, c->route);
 	else if (c->found.data != NULL)
 		named = sqljson_finish(json_pack("{s:s}", "found", c->found.data));

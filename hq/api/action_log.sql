@@ -7,6 +7,13 @@ SELECT id, json_build_object(
 	'by', who, 'from', address,
 	'call', call, 'status', status,
 	'store', store,
+	-- A counter's calls have the name `(STORE/STAFF)`: see CALL_COUNTER_NAME.
+	'staff_name', CASE WHEN who LIKE '(%/%)' THEN (
+		SELECT f.name
+		FROM trib.store s
+		JOIN trib.staff f ON f.store = s.store
+		WHERE s.code = a.store AND a.who = format('(%s/%s)', s.code, f.staff)
+	) END,
 	'accounts', ARRAY(SELECT DISTINCT trib.format_account(x) FROM unnest(a.accounts || e.accounts) x),
 	'reason', reason,
 	'request', request

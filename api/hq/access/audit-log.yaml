@@ -44,12 +44,13 @@ components:
   schemas:
     Action:
       type: object
-      required: [id, at, by, from, call, status, store, accounts, reason, request]
+      required: [id, at, by, staff_name, from, call, status, store, accounts, reason, request]
       properties:
         id: {type: integer}
         at: {type: string, format: date-time}
-        by: {type: string}
-        from: {type: string}
+        by: {type: string, description: 'A user, or `(STORE/STAFF)` for an employee at a counter.'}
+        staff_name: {type: [string, 'null'], description: The present name of that employee.}
+        from: {type: string, description: The caller's address. It is empty for a counter.}
         call: {type: string, description: Method and path. A row `audit_log_cut` by `(hq)` marks where rows were lost.}
         status: {type: [integer, 'null']}
         store: {type: [string, 'null'], description: The store that the call touched.}

@@ -59,7 +59,7 @@ const Action = ({ row }) => html`<span>
 
 const columns = () => [
   { title: t('时间', 'Time'), kind: 'text', value: row => local(row.at) },
-  { title: t('用户', 'User'), kind: 'text', value: row => userName(row.by) },
+  { title: t('用户', 'User'), kind: 'text', value: row => userName(row.by, row.staff_name) },
   { title: t('IP 地址', 'IP address'), kind: 'text', minor: true, value: row => row.from },
   {
     title: t('操作', 'Action'),

@@ -97,8 +97,11 @@ export const allRegions = () => [...regions.value.keys()]
 
 export const ADMIN = '(admin)'
 
-/* The administrator and HQ itself act under names that no user can have. */
-export function userName(name) {
+/* The administrator, HQ itself and employees at counters act under names that no user can have. An employee whose name
+ * is not given is shown by their staff number. */
+export function userName(name, staffName) {
+  const [, store, staff] = /^\((\w+)\/(\d+)\)$/.exec(name) ?? []
+  if (store) return `${storeName(store)} · ${staffName ?? staff}`
   if (name === '(hq)') return said(HQ.name)
   return name === ADMIN ? t('管理员', 'Administrator') : name
 }
