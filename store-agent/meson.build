@@ -89,6 +89,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handlers/catalog.c',
     'io/api/handlers/close.c',
     'io/api/handlers/drafts.c',
+    'io/api/handlers/hq_calls.c',
     'io/api/handlers/health.c',
     'io/api/handlers/journal.c',
     'io/api/handlers/lanes.c',

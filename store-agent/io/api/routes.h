@@ -274,6 +274,7 @@ enum who {
 	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                    \
 	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)             \
 	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)        \
+	X("POST", "/v1/hq-calls", WHO_EMPLOYEE, handle_hq_call)                \
 	X("POST", "/v1/print", WHO_EMPLOYEE, handle_print)                     \
 	X("GET", "/v1/printer", WHO_EMPLOYEE, handle_printer)                  \
 	X("PUT", "/v1/printer", WHO_EMPLOYEE, handle_printer_set)              \

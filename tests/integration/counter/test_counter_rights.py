@@ -91,6 +91,7 @@ TABLE = [
     ("GET drafts", SIGN_IN, None),
     ("PUT drafts/{}", "sell", {"rev": 1, "verb": "sale", "data": {}}, "OTHERS"),
     ("DELETE drafts/{}", "sell", None, "OTHERS?rev=1"),
+    ("POST hq-calls", SIGN_IN, {}),
     ("POST print", SIGN_IN, {}),
     ("POST print", "manage", {"drawer": True}),
     ("GET printer", SIGN_IN, None),
