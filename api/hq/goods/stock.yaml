@@ -55,8 +55,10 @@ paths:
       operationId: listStockMovements
       tags: [Reports]
       summary: List deliveries, counts, write-offs and what was taken off or on sale, newest first
+      description: For a counter, each `value` is null and each sum of values is 0.
       x-rights: [stores]
       x-flags: [regional, costly, summed]
+      x-counter: stock
       x-handler: call_find_movements
       parameters:
         - {$ref: '#/components/parameters/reportFrom'}

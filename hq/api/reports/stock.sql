@@ -69,9 +69,12 @@ SELECT store, sku, name, name_en, trib.display_name_of('category', category) ->>
 FROM ({LEVELS}) l
 ORDER BY store, sku
 
--- name: movement_page(stores, from, to, sku, action, cursor, limit)
--- The answer to `GET /v1/stock/movements`.
-WITH movements AS MATERIALIZED ({MOVEMENTS}),
+-- name: movement_page(stores, from, to, sku, action, cursor, limit, caller_store)
+-- The answer to `GET /v1/stock/movements`. A counter gets no values, because they would reveal the articles' costs.
+WITH movements AS MATERIALIZED (
+	SELECT *, CASE WHEN @caller_store::text IS NULL THEN value END AS shown_value
+	FROM ({MOVEMENTS}) m
+),
 page AS (
 	SELECT *, row_number() OVER (ORDER BY at DESC, store, incarnation DESC, seq DESC, sku) AS n
 	FROM movements
@@ -82,8 +85,9 @@ page AS (
 SELECT jsonb_build_object(
 	'items', (
 		SELECT coalesce(jsonb_agg(
-			to_jsonb(p) - '{node,n,incarnation,seq}'::text[] || jsonb_build_object(
-				'at', trib.rfc3339(at), 'txn', concat_ws('-', store, incarnation, seq)
+			to_jsonb(p) - '{node,n,incarnation,seq,shown_value}'::text[] || jsonb_build_object(
+				'at', trib.rfc3339(at), 'txn', concat_ws('-', store, incarnation, seq),
+				'value', shown_value
 			)
 			ORDER BY n
 		), '[]')
@@ -91,10 +95,10 @@ SELECT jsonb_build_object(
 	),
 	'next', CASE WHEN count(*) > @cursor + @limit THEN (@cursor + @limit)::text END,
 	'from', @from::date, 'to', @to::date,
-	'delivered_value', coalesce(sum(value) FILTER (WHERE action = 'delivery'), 0),
-	'written_off_value', coalesce(-sum(value) FILTER (WHERE action = 'write_off'), 0),
-	'missing_value', coalesce(-sum(value) FILTER (WHERE action = 'count' AND value < 0), 0),
-	'found_value', coalesce(sum(value) FILTER (WHERE action = 'count' AND value > 0), 0)
+	'delivered_value', coalesce(sum(shown_value) FILTER (WHERE action = 'delivery'), 0),
+	'written_off_value', coalesce(-sum(shown_value) FILTER (WHERE action = 'write_off'), 0),
+	'missing_value', coalesce(-sum(shown_value) FILTER (WHERE action = 'count' AND value < 0), 0),
+	'found_value', coalesce(sum(shown_value) FILTER (WHERE action = 'count' AND value > 0), 0)
 ) || {FRESHNESS}
 FROM movements
 
