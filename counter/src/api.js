@@ -1,8 +1,8 @@
 // The client of the host's API. A failed call throws a refusal, `{code, message: {zh, en}, ...}`.
 import { readJson, ref, said, t } from './shared.js'
 
-/* For these calls, the host may wait for HQ as long as its `online_wait_ms`, which is at most 10 s. */
-const ASKS_HQ = /^\/(accounts|cards|coupons|refund-quotes)\b/
+/* For these calls, the host may wait up to 10 s for HQ. */
+const ASKS_HQ = /^\/(accounts|cards|coupons|hq-calls|refund-quotes)\b/
 const timeoutOf = path => (ASKS_HQ.test(path) ? 14_000 : 4000)
 
 /* A refusal that the page makes itself. */
@@ -55,6 +55,9 @@ export async function call(...parts) {
     throw error
   }
 }
+
+/* Makes a call of HQ's API that admits counters. A write needs a `key`, which must be the same in each of its tries. */
+export const callHq = (method, path, body, key) => call('POST', '/hq-calls', { method, path: '/v1' + path, body, key })
 
 /* For `catch`: returns a refusal, but lets a fault of the page reach the browser's log. */
 export function refusal(error) {

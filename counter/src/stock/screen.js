@@ -25,6 +25,7 @@ import {
 import { FirstCount, askFirstCount } from './first-count.js'
 import { areLevelsStale, articlesWith, levelOf, levels, readLevels, saleState, showArticle } from './levels.js'
 import { Lines, Recorded, Unknown, dismiss } from './lines.js'
+import { MovementsButton, showMovements } from './movements.js'
 import { PIECE, askQty, checkStocked, draft, holdOrResume, lineOf, record, selection, setQty, slot } from './record.js'
 
 const PAGE = 60
@@ -97,6 +98,7 @@ function keys() {
   return {
     ...Object.fromEntries(actions),
     F6: askFirstCount,
+    F7: showMovements,
     F8: warning(holdOrResume),
     ...missedKeys(slot),
     ...lineKeys(),
@@ -163,6 +165,7 @@ const List = {
     const row = article => html`<${Row} key=${article.sku} article=${article} pick=${props.pick} />`
     return () => html`<section class="articles" aria-label=${t('商品', 'Articles')}>
       <${Actions} />
+      ${!draft().action && html`<${MovementsButton} />`}
       ${draft().action === 'count' && html`<${FirstCount} />`}
       ${doubt() && html`<p class="banner limited" role="status">${doubt()}</p>`}
       <ul class="levels" key=${props.text} aria-busy=${!levels.value}>
