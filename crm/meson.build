@@ -189,6 +189,6 @@ foreach name, folder : {'page.css': 'common', 'reception.css': 'reception'}
               's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
 endforeach
 
+crm_dependencies = [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')]
 trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,
-  dependencies: [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')],
-  link_with: crm_core_lib, install: true)
+  dependencies: crm_dependencies, link_with: crm_core_lib, install: true)

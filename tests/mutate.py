@@ -23,7 +23,7 @@ HOME = TOP / "build-mutants"
 COPY, BUILD, LOG = HOME / "source", HOME / "build", HOME / "log"
 RUN_PY = "tests/integration/run.py"
 CI_SUITES = {"unit", "io", "cases", "purity", "sim", "fuzz"}
-INTEGRATION_TARGETS = ("programs", "tests/unit/crm/call-gateway")
+INTEGRATION_TARGETS = ("programs", "tests/unit/crm/call-gateway", "extra_calls")
 MESON_CANNOT_BUILD = 125
 
 

@@ -31,7 +31,7 @@ _sodium.sodium_init()
 @functools.cache
 def _modules():
     """{name: the module with that .proto's classes}, made together as they import each other."""
-    names = ("entry", "down", "wire")
+    names = ("entry", "down", "member", "wire")
     folder = tempfile.mkdtemp(prefix="trib.", dir="/tmp")
     subprocess.run(["protoc", f"--proto_path={TOP}/proto", f"--python_out={folder}",
                     *(f"{name}.proto" for name in names)], check=True)
@@ -56,6 +56,11 @@ def entries():
 def downs():
     """down.proto's classes."""
     return _modules()["down"]
+
+
+def members():
+    """member.proto's classes."""
+    return _modules()["member"]
 
 
 # ---- crypto ----
@@ -103,6 +108,7 @@ class CurveKey:
             self.z85_secret = zmq.utils.z85.encode(secret)
             self.z85_public = zmq.curve_public(self.z85_secret)
         self.public = zmq.utils.z85.decode(self.z85_public)
+        self.secret = zmq.utils.z85.decode(self.z85_secret)
 
 
 def read_node_keys(path):
@@ -184,6 +190,13 @@ def seal_for(sign_key, text):
     assert _sodium.crypto_sign_ed25519_pk_to_curve25519(key, sign_key) == 0
     _sodium.crypto_box_seal(sealed, text, ctypes.c_ulonglong(len(text)), key)
     return sealed.raw
+
+
+def open_sealed(sealed, curve):
+    """The message that `crypto_box_seal()` has encrypted for this CurveKey."""
+    text = ctypes.create_string_buffer(len(sealed) - 48)
+    assert _sodium.crypto_box_seal_open(text, sealed, ctypes.c_ulonglong(len(sealed)), curve.public, curve.secret) == 0
+    return text.raw
 
 
 def shared_secret(sign_key, peer):
