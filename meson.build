@@ -61,7 +61,7 @@ foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'crm', 'ctl', 'cons
 endforeach
 # What the demo and a trial chain run.
 alias_target('programs', trib_store, trib_relay, trib_hq, trib_crm, tribctl, trib_proxy, trib_replay,
-  postgres_clock)
+  postgres_clock, console_pages, counter_pages)
 if get_option('tests')
   subdir('tests')
 endif

@@ -1,5 +1,8 @@
-install_data('index.html', 'icon.svg', 'styles.css', install_dir: console_dir)
-install_subdir('src', install_dir: console_dir)
+# The arguments that follow are the pages. docs/internals/project/bundles.md explains the design.
+bundle = [find_program('bundle.py'), find_program('esbuild', native: true), words[1], '@DEPFILE@',
+  '@OUTDIR@']
+console_pages = custom_target('console', input: 'index.html', output: ['index.html', 'assets'],
+  depfile: 'pages.d', command: [bundle, '@INPUT@'], install: true, install_dir: console_dir)
 foreach folder : ['bills', 'crm', 'vouchers']
   install_subdir('../deploy/examples' / folder, install_dir: console_dir / 'examples')
 endforeach

@@ -1,3 +1,3 @@
-counter_dir = get_option('datadir') / 'tributary' / 'counter'
-install_data('index.html', 'enroll.html', 'icon.svg', 'styles.css', install_dir: counter_dir)
-install_subdir('src', install_dir: counter_dir)
+counter_pages = custom_target('counter', input: ['index.html', 'enroll.html'],
+  output: ['index.html', 'enroll.html', 'assets'], depfile: 'pages.d', command: [bundle, '@INPUT@'],
+  install: true, install_dir: get_option('datadir') / 'tributary' / 'counter')

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Put the console and the counter together in a build folder: our own files, and the libraries from npm.
+# Add the libraries from npm, the guides and the examples to the pages that the build has bundled.
 #
 #   deploy/console.sh [DIR]
 #
@@ -60,16 +60,8 @@ take()
 mkdir -p "$out" || exit 1
 exec 9>"$out/.lock"
 flock 9
-for name in index.html icon.svg styles.css src; do
-	[[ $out/$name -ef $top/console/$name ]] || ln -sfn "$top/console/$name" "$out/$name" || exit 1
-done
 mkdir -p "$out/examples" && ln -sft "$out/examples" "$top"/deploy/examples/{bills,crm,vouchers} || exit 1
 mkdir -p "$out/../docs" && ln -sft "$out/../docs" "$top"/docs/{guides,runbooks,pictures,glossary.md} || exit 1
-mkdir -p "$out/../counter" || exit 1
-for from in "$top"/counter/*; do
-	[[ $from == */meson.build || $out/../counter/${from##*/} -ef $from ]] ||
-		ln -sft "$out/../counter" "$from" || exit 1
-done
 [[ $(cat "$out/vendor/.made" 2>/dev/null) == "$made" ]] && exit 0
 [[ -d $cache ]] || fetch
 scratch=$(mktemp -d "$out/.vendor.XXXX") || exit 1

@@ -114,9 +114,10 @@ common_io_sources = files(
   'words.c',
   'worker.c',
 )
-common_io_sources += custom_target(output: 'words_table.c',
+words = custom_target(output: ['words_table.c', 'words.js'],
   command: [find_program('../../api/words.py'), contracts['hq'], '@OUTPUT@'],
   depend_files: routes_inputs + files('../../api/words.json'))
+common_io_sources += words[0]
 common_io_deps = [common_core, sodium, protobuf_c, zmq, ev, sqlite, microhttpd, gnutls, jansson,
   inih, dependency('threads')]
 common_io_lib = static_library('tribio', common_io_sources, dependencies: common_io_deps)

@@ -9,10 +9,9 @@ struct word {
 	const char *kind, *code, *zh, *en;
 };
 
-/* api/words.py generates these. The table is sorted by kind and code. The module is JavaScript. */
+/* api/words.py generates these. The table is sorted by kind and code. */
 extern const struct word words_table[];
 extern const size_t words_count;
-extern const char words_module[], words_module_etag[];
 
 /* NULL: this kind has no such code. */
 const struct word *word_find(const char *kind, const char *code);

@@ -1,9 +1,6 @@
-// Exports the third-party libraries to the other modules. `index.html` loads Vue and Element Plus as classic scripts.
-// As ES modules they would need an import map, which is an inline script, and the content security policy forbids
-// inline scripts.
+// Exports the third-party libraries to the other modules. They are not part of the bundles: `index.html` loads Vue and
+// Element Plus as classic scripts, and the others are modules in `/vendor/`.
 import htm from '/vendor/htm-3.1.1.js'
-
-export { default as zhCn } from '/vendor/element-plus-2.14.9.zh-cn.js'
 
 export const {
   computed,
@@ -64,6 +61,3 @@ export const loadQrCode = () => import('/vendor/uqr-0.1.3.js')
 
 /* The same for reading Markdown, when the user first opens a guide. */
 export const loadMarkdown = () => import('/vendor/marked-18.4.5.js')
-
-/* The same for barcodes, when the counter first prints. */
-export const loadBarcode = () => import('/vendor/jsbarcode-3.12.3.js').then(() => window.JsBarcode)

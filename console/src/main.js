@@ -1,7 +1,8 @@
 // Starts the console. It shows the sign-in form, or the menu and the screens that the user has the rights for.
+import zhCn from '/vendor/element-plus-2.14.9.zh-cn.js'
 import { isLocked } from './api.js'
 import { Logo } from './service/brand.js'
-import { ElConfigProvider, createApp, html, ref, watch, zhCn } from './libraries.js'
+import { ElConfigProvider, createApp, html, ref, watch } from './libraries.js'
 import { language, said, speak, t } from './language.js'
 import { notifyError } from './parts/notify.js'
 import { Form } from './parts/form.js'
@@ -15,6 +16,8 @@ import { visibleMenu } from './menu.js'
 import { Security } from './access/security.js'
 import { FirstTotp, Lock, SignIn } from './access/sign-in.js'
 import { isAdmin, resume, signOut, user } from './session.js'
+
+export * from './exports.js'
 
 /* It is not in the menu. Neither a relay nor the administrator has it. */
 const SECURITY = { path: '/security', title: () => t('登录与安全', 'Sign-in and security'), screen: Security }

@@ -1,5 +1,8 @@
 // The page of a host that is not enrolled: it sends a token to the agent, and then opens the counter.
+import iconUrl from '../icon.svg'
 import { createApp, html, language, reactive, readJson, said, speak, t, watch } from './shared.js'
+
+export * as language from '../../console/src/language.js' // as in exports.js
 
 const CALL = '/v1/enrollment'
 const OPEN_AFTER_MS = 4000 // time to read the result; the agent has closed the page's connections by then
@@ -86,7 +89,7 @@ const Enrolled = ({ store, counter }) => html`<div class="stack" role="status">
 const Page = () => html`<main class="gate">
   <div class="panel stack">
     <header>
-      <img src="icon.svg" alt="" />
+      <img src=${iconUrl} alt="" />
       <h1>${t('门店入网', 'Enrol this store')}</h1>
       <button type="button" class="language" onClick=${() => speak(t('en', 'zh'))}>${t('EN', '中文')}</button>
     </header>

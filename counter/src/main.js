@@ -11,6 +11,8 @@ import { Pair, SignIn } from './screens/sign-in.js'
 import { employee, health, readSession, session } from './session.js'
 import { createApp, html, language, ref, t, watch } from './shared.js'
 
+export * from './exports.js'
+
 const POLL_MS = 2000
 
 /* The screens wait for the catalog and the drafts, because the lane's draft or result must come first (CT3). */

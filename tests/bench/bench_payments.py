@@ -99,7 +99,7 @@ def make_case():
 def time_scans(case, rounds, does_count=lambda: True):
     """For so many walk-in sales, or until one does not count: the ms to the result, and the charge's part of them."""
     page, times = case.page, []
-    page.wait_for_answer("return import('/src/payments/wallets.js').then(m => m.wallets().length === 2)")
+    page.wait_for_answer("return pageModule('wallets').then(m => m.wallets().length === 2)")
     page.js("performance.clearResourceTimings()")
     for n in range(rounds):
         code = case.gateways.payment_code(WALLETS[n % 2])

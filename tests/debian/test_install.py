@@ -34,8 +34,8 @@ class Debian12(first_chain.FirstChain):
         shown, began = dict(re.findall(r"^(Counter|Manager's code) +(\S+)", self.printed, re.M)), time.monotonic()
         counter = Counter(shown["Counter"])
 
-        libraries = re.findall(r'"(?:\./|/)?([\w./-]*vendor/[^"]+)"', counter.call("/")[1])
-        self.assertEqual({counter.call(f"/{path}")[0] for path in libraries}, {200})
+        files = re.findall(r'"/((?:assets|vendor)/[^"]+)"', counter.call("/")[1])
+        self.assertEqual({counter.call(f"/{path}")[0] for path in files}, {200})
         self.assertTrue(counter.pair(shown["Manager's code"]))
         counter.open("6001")
         self.assertEqual(counter.sell(1200), 3800)

@@ -3,7 +3,7 @@
  *
  * Invariants
  *   CS1  The server sends only files of the folders of the console, the counter and the guides,
- *        and only files of a known type. The module /words.js is built into the program.
+ *        and only files of a known type.
  *   CS2  A page runs scripts and loads resources only from this server, and no other site can show
  *        it in a frame.
  *   CS3  The server accepts the cookie only together with the header `Trib-Console`. A browser lets
@@ -23,7 +23,7 @@
 bool console_serve(const char *dir, struct http_request *req);
 
 /* The same for the counter, whose folder `counter` is beside the console's folder `dir`. Paths below
- * /console/ and /vendor/ lead to the console's modules, styles and libraries. */
+ * /vendor/ lead to the console's libraries. */
 bool console_serve_counter(const char *dir, struct http_request *req);
 
 /* True if a page of the console has sent the request. */

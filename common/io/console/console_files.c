@@ -1,6 +1,7 @@
 /* Sends the console's files; see console.h. */
 #include <fcntl.h>
 #include <limits.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,15 +10,15 @@
 
 #include "common/io/console/console.h"
 #include "common/io/http/api_error.h"
-#include "common/io/words.h"
+#include "common/io/xalloc.h"
 
 #define FILE_MAX_BYTES (8 << 20)
 #define PATH_CHARACTERS "abcdefghijklmnopqrstuvwxyzCN0123456789-./" /* CN is for zh-CN */
 #define VENDOR "/vendor/" /* its files have their versions in their names, so they never change */
-#define SHARED "/console/" /* where the counter finds the console's files */
+#define ASSETS "/assets/" /* its files have hashes in their names, likewise */
 #define DOCS "/docs/" /* the guides, whose folder is beside the console's */
+#define IMMUTABLE_TAG "W/\"1\""
 #define HTML "text/html; charset=utf-8"
-#define SCRIPT "text/javascript; charset=utf-8"
 
 /* The library that writes spreadsheets packs a large one in a worker, which it makes of its own text. */
 #define POLICY                                                                            \
@@ -36,9 +37,10 @@ static const char *type_of(const char *path)
 	static const struct {
 		const char *ending, *type;
 	} types[] = { { ".html", HTML },
-		      { ".js", SCRIPT },
+		      { ".js", "text/javascript; charset=utf-8" },
 		      { ".css", "text/css; charset=utf-8" },
 		      { ".json", "application/json" },
+		      { ".map", "application/json" },
 		      { ".md", "text/markdown; charset=utf-8" },
 		      { ".png", "image/png" },
 		      { ".svg", "image/svg+xml" },
@@ -55,77 +57,90 @@ static const char *type_of(const char *path)
 	return NULL;
 }
 
-/* -1: there is no such file. */
-static int open_file(const char *dir, const char *path, const char *more, struct stat *ret)
+static bool is_below(const char *path, const char *folder)
 {
-	char whole[PATH_MAX];
-	int fd = -1;
-
-	if (snprintf(whole, sizeof(whole), "%s%s%s", dir, path, more) < (int)sizeof(whole))
-		fd = open(whole, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	if (fd < 0 ||
-	    (fstat(fd, ret) == 0 && S_ISREG(ret->st_mode) && ret->st_size <= FILE_MAX_BYTES))
-		return fd;
-	close(fd);
-	return -1;
+	return strncmp(path, folder, strlen(folder)) == 0;
 }
 
-static void reply_file(struct http_request *req, int fd, const struct stat *st, const char *type,
-		       bool is_packed)
+/* The caller frees the result. NULL: there is no such file, or it cannot be read. */
+static char *read_file(const char *dir, const char *path, size_t *ret_len)
+{
+	char whole[PATH_MAX], *bytes = NULL;
+	struct stat st;
+	int fd = -1;
+
+	if (snprintf(whole, sizeof(whole), "%s%s", dir, path) < (int)sizeof(whole))
+		fd = open(whole, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd < 0)
+		return NULL;
+	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && st.st_size <= FILE_MAX_BYTES) {
+		bytes = xmalloc((size_t)st.st_size + 1);
+		if (read(fd, bytes, (size_t)st.st_size) == st.st_size) {
+			*ret_len = (size_t)st.st_size;
+		} else {
+			free(bytes);
+			bytes = NULL;
+		}
+	}
+	close(fd);
+	return bytes;
+}
+
+/* The name of such a file identifies its content. */
+static bool is_immutable(const struct http_request *req)
+{
+	return is_below(http_path(req), ASSETS) || is_below(http_path(req), VENDOR);
+}
+
+/* Takes `bytes`, which an immutable file's 304 does not need. Such a file is too large to hash for each request. The
+ * ETag of another is its hash: two versions of a page have the same size, and a package may give them the same time. */
+static void reply_file(struct http_request *req, const char *type, char *bytes, size_t len)
 {
 	const char *known = http_header(req, "If-None-Match");
-	size_t len = (size_t)st->st_size;
-	char tag[64], *bytes = NULL;
-	bool is_known;
+	uint8_t hash[crypto_generichash_BYTES_MIN];
+	char hex[2 * sizeof(hash) + 1], tag[sizeof(hex) + 2] = IMMUTABLE_TAG;
 
-	snprintf(tag, sizeof(tag), "\"%llx-%lx-%zx\"", (long long)st->st_mtim.tv_sec,
-		 st->st_mtim.tv_nsec, len);
-	is_known = known != NULL && strcmp(known, tag) == 0;
-	if (!is_known &&
-	    ((bytes = malloc(len + 1)) == NULL || read(fd, bytes, len) != (ssize_t)len)) {
-		free(bytes);
-		api_reply_error(req, CODE_INTERNAL, NULL, NULL);
-		return;
+	if (!is_immutable(req)) {
+		crypto_generichash(hash, sizeof(hash), (const uint8_t *)bytes, len, NULL, 0);
+		snprintf(tag, sizeof(tag), "\"%s\"",
+			 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)));
 	}
 	http_reply_header(req, "Content-Type", type);
 	http_reply_header(req, "ETag", tag);
 	http_reply_header(req, "Vary", "Accept-Encoding");
 	http_reply_header(req, "Cache-Control",
-			  strncmp(http_path(req), VENDOR, strlen(VENDOR)) == 0 ?
-				  "public, max-age=31536000, immutable" :
-				  "no-cache");
-	if (is_packed)
-		http_reply_header(req, "Content-Encoding", "gzip");
-	http_reply_take(req, is_known ? 304 : 200, bytes, is_known ? 0 : len);
+			  is_immutable(req) ? "public, max-age=31536000, immutable" : "no-cache");
+	if (known != NULL && strcmp(known, tag) == 0) {
+		free(bytes);
+		http_reply_take(req, 304, NULL, 0);
+	} else {
+		http_reply_take(req, 200, bytes, len);
+	}
 }
 
 static void serve(const char *dir, const char *path, struct http_request *req)
 {
 	const char *type = type_of(path), *accepted = http_header(req, "Accept-Encoding");
-	bool is_packed = accepted != NULL && strstr(accepted, "gzip") != NULL;
-	struct stat st;
-	int fd = type != NULL && is_packed ? open_file(dir, path, ".gz", &st) : -1;
+	const char *known = http_header(req, "If-None-Match");
+	char packed[PATH_MAX], *bytes = NULL;
+	size_t len = 0;
 
-	is_packed = fd >= 0;
-	if (type != NULL && fd < 0)
-		fd = open_file(dir, path, "", &st);
-	if (fd < 0) {
-		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
+	if (type != NULL && is_immutable(req) && known != NULL &&
+	    strcmp(known, IMMUTABLE_TAG) == 0) {
+		reply_file(req, type, NULL, 0);
 		return;
 	}
-	reply_file(req, fd, &st, type, is_packed);
-	close(fd);
-}
-
-static void serve_words(struct http_request *req)
-{
-	const char *known = http_header(req, "If-None-Match");
-	bool is_known = known != NULL && strcmp(known, words_module_etag) == 0;
-
-	http_reply_header(req, "Content-Type", SCRIPT);
-	http_reply_header(req, "ETag", words_module_etag);
-	http_reply_header(req, "Cache-Control", "no-cache");
-	http_reply(req, is_known ? 304 : 200, words_module, is_known ? 0 : strlen(words_module));
+	if (type != NULL && accepted != NULL && strstr(accepted, "gzip") != NULL &&
+	    snprintf(packed, sizeof(packed), "%s.gz", path) < (int)sizeof(packed))
+		bytes = read_file(dir, packed, &len);
+	if (bytes != NULL)
+		http_reply_header(req, "Content-Encoding", "gzip");
+	else if (type != NULL)
+		bytes = read_file(dir, path, &len);
+	if (bytes != NULL)
+		reply_file(req, type, bytes, len);
+	else
+		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
 }
 
 static bool has_libraries(const char *dir)
@@ -141,16 +156,14 @@ static bool serve_site(const char *console_dir, const char *dir, const char *pat
 		       struct http_request *req)
 {
 	http_reply_header(req, "X-Content-Type-Options", "nosniff");
-	if (strcmp(http_method(req), "GET") != 0 || strncmp(path, "/v1/", 4) == 0) {
+	if (strcmp(http_method(req), "GET") != 0 || is_below(path, "/v1/")) {
 		http_reply_header(req, "Cache-Control", "no-store");
 		return false;
 	}
 	http_reply_header(req, "Content-Security-Policy", POLICY);
 	http_reply_header(req, "X-Frame-Options", "DENY");
 	http_reply_header(req, "Referrer-Policy", "same-origin");
-	if (strcmp(path, "/words.js") == 0) {
-		serve_words(req);
-	} else if (strcmp(path, "/") != 0) {
+	if (strcmp(path, "/") != 0) {
 		serve(dir, path, req);
 	} else if (has_libraries(console_dir)) {
 		serve(dir, "/index.html", req);
@@ -167,7 +180,7 @@ bool console_serve(const char *dir, struct http_request *req)
 	const char *path = http_path(req);
 	char docs_dir[PATH_MAX];
 
-	if (strncmp(path, DOCS, strlen(DOCS)) != 0)
+	if (!is_below(path, DOCS))
 		return serve_site(dir, dir, path, req);
 	snprintf(docs_dir, sizeof(docs_dir), "%s/../docs", dir);
 	return serve_site(dir, docs_dir, path + strlen(DOCS) - 1, req);
@@ -178,11 +191,8 @@ bool console_serve_counter(const char *dir, struct http_request *req)
 	const char *path = http_path(req);
 	char counter_dir[PATH_MAX];
 
-	if (strncmp(path, VENDOR, strlen(VENDOR)) == 0)
+	if (is_below(path, VENDOR))
 		return serve_site(dir, dir, path, req);
-	if (strncmp(path, SHARED "src/", strlen(SHARED "src/")) == 0 ||
-	    strcmp(path, SHARED "styles.css") == 0)
-		return serve_site(dir, dir, path + strlen(SHARED) - 1, req);
 	snprintf(counter_dir, sizeof(counter_dir), "%s/../counter", dir);
 	return serve_site(dir, counter_dir, path, req);
 }

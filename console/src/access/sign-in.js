@@ -1,5 +1,6 @@
 // The pages before the console: the sign-in of users and of the administrator, an invitation, and a user's first
 // setup of TOTP. The sign-in form also appears when the session ends while a page is open.
+import iconUrl from '../../icon.svg'
 import { html, onMounted, ref, watch } from '../libraries.js'
 import { productName, speak, t } from '../language.js'
 import { post } from '../api.js'
@@ -18,7 +19,7 @@ import { TotpSetup } from '../parts/totp-setup.js'
 import { go, route } from '../route.js'
 import { isAdmin, leave, signIn, signInAsAdmin, signOut, user } from '../session.js'
 
-const Logo = () => html`<img src="icon.svg" alt="" width="44" height="44" />`
+const Logo = () => html`<img src=${iconUrl} alt="" width="44" height="44" />`
 
 const Language =
   () => html`<button type="button" class="link" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>

@@ -1,4 +1,5 @@
 // The chain's colour, logo and terms on the member's page, beside a preview.
+import iconUrl from '../../icon.svg'
 import { ElButton, ElInput, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load } from '../api.js'
@@ -32,7 +33,7 @@ export const Logo = {
     }
     if (user.value.has_crm && !isAdmin()) read()
     return () =>
-      html`<img src=${inForce.value?.logo ? logoUrl(inForce.value) : 'icon.svg'} alt="" width="28" height="28" />`
+      html`<img src=${inForce.value?.logo ? logoUrl(inForce.value) : iconUrl} alt="" width="28" height="28" />`
   },
 }
 

@@ -1,4 +1,5 @@
 // What surrounds each screen: the menu, the top bar, and the banners about the connection.
+import iconUrl from '../../icon.svg'
 import { clock, isHostDown } from '../api.js'
 import { UnusedBanner } from '../payments/unused.js'
 import { QueueBanner } from '../queued/list.js'
@@ -36,7 +37,7 @@ export function LanguageButton() {
 }
 
 export const Menu = ({ screens, current }) => html`<nav aria-label=${t('主菜单', 'Main menu')}>
-  <img src="icon.svg" alt="" />
+  <img src=${iconUrl} alt="" />
   ${screens.map(
     screen => html`<a href=${'#' + screen.path} aria-current=${screen === current ? 'page' : null}>
       <${Icon} of=${screen.icon} />

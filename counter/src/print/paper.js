@@ -5,7 +5,6 @@
 //   { isCut }                begins a new sheet
 //   { barcode }              a text as Code 128
 //   null                     a rule
-import { loadBarcode } from '../shared.js'
 
 const MAX_HEIGHT = 16000 // the most that the host takes in one call: two metres
 const MARGIN = 8
@@ -57,9 +56,9 @@ function ruleStrip(width) {
 }
 
 /* Scanners miss bars of one dot. So a code that is too long for two dots a module runs down the paper. */
-function barcodeStrip(JsBarcode, width, text) {
+function barcodeStrip(width, text) {
   const made = {}
-  JsBarcode(made, text, { format: 'CODE128' })
+  window.JsBarcode(made, text, { format: 'CODE128' })
   const modules = [...made.encodings.map(({ data }) => data).join('')]
   const across = Math.min(3, Math.floor(width / (modules.length + 2 * QUIET_MODULES)))
   const isAcross = across >= 2
@@ -100,13 +99,12 @@ function drawSheet(width, strips) {
 }
 
 /* Returns the sheets, each as a `canvas` and as the `bits` of `POST /v1/print`. */
-export async function drawSheets(rows, width) {
-  const JsBarcode = await loadBarcode()
+export function drawSheets(rows, width) {
   const pen = newPen(1, 1)
   function stripsOf(row) {
     if (row === null) return ruleStrip(width)
     if (row.isCut) return { isCut: true, height: 0, draw() {} }
-    if (row.barcode) return barcodeStrip(JsBarcode, width, row.barcode)
+    if (row.barcode) return barcodeStrip(width, row.barcode)
     if (!Array.isArray(row)) return textStrips(pen, width, row)
     return textStrips(pen, width, { left: String(row[0] ?? ''), right: String(row[1] ?? ''), style: row[2] })
   }

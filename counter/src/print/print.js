@@ -78,7 +78,7 @@ function print(makeRows, txns) {
   }
   async function send(rows) {
     await new Promise(resolve => setTimeout(resolve, 30)) // the result is on the screen first
-    const sheets = await drawSheets(rows, width)
+    const sheets = drawSheets(rows, width)
     await (by === 'browser' ? printByBrowser(sheets) : printByHost(sheets, txns.filter(Boolean)))
   }
   try {

@@ -1,4 +1,5 @@
 // The screens before the work begins: pairing the browser by a code, and signing in.
+import iconUrl from '../../icon.svg'
 import { isHostDown, lockout, mistake, refusal } from '../api.js'
 import { useKeys } from '../keys.js'
 import { StaffChoices } from '../parts/approval.js'
@@ -41,7 +42,7 @@ function useForm(fields, act, keys = {}) {
 const Gate = ({ title, hint, contents }) => html`<main class="gate">
   <div class="panel stack">
     <header>
-      <img src="icon.svg" alt="" />
+      <img src=${iconUrl} alt="" />
       <h1>${title}</h1>
       <${LanguageButton} />
     </header>

@@ -133,7 +133,7 @@ class RolesCase(ConsoleCase):
         page.speak(self.language)
         if is_new and role != "anonymous":
             self.sign_in(USERS[role])
-            self.menus[role] = page.driver.execute_async_script("""import('/src/menu.js').then(menu =>
+            self.menus[role] = page.driver.execute_async_script("""pageModule('menu').then(menu =>
                 arguments[0](['/security', ...menu.visibleMenu().flatMap(item => item.pages.map(p => p.path))]))""")
 
     def sign_in(self, name):

@@ -185,7 +185,7 @@ class CrmActions(RolesCase):
         self.assertEqual([coupon["in_force"] for coupon in self.call("GET coupons")["items"]], [True])
 
     def test_the_merchant_check_leads_to_the_providers_if_there_is_no_merchant(self):
-        self.run_script("""const { checkMerchant } = await import('/src/payments/merchant-check.js')
+        self.run_script("""const { checkMerchant } = await pageModule('merchantCheck')
             window.fetch = async (url, ...more) =>
                 String(url).endsWith('/crm/settings') ? Response.json({ items: [] }) : real(url, ...more)
             await checkMerchant()""")
@@ -198,7 +198,7 @@ class CrmActions(RolesCase):
         """Returns the result of a function's body, which has `api` and `args`. It may replace `fetch`."""
         self.enter_in_english()
         return self.page.js(f"""const [real, args] = [fetch, arguments]
-            return import('/src/api.js').then(async api => {{ {script} }})
+            return pageModule('api').then(async api => {{ {script} }})
                 .finally(() => (window.fetch = real))""", *args)
 
     def test_a_bill_that_is_not_ready_shows_no_code_of_the_gateway(self):
@@ -235,7 +235,7 @@ class CrmActions(RolesCase):
     def test_a_malformed_preview_hides_no_fact_of_a_proposal(self):
         preview = {"audience_count": {"toString": 1, "valueOf": 1}, "template": {"wechat": {}, "sms": {"text": [{}]}}}
 
-        text = self.run_script("""const { ProposalFacts } = await import('/src/parts/proposal-facts.js')
+        text = self.run_script("""const { ProposalFacts } = await pageModule('proposalFacts')
             const host = document.createElement('div')
             Vue.render(Vue.h(ProposalFacts, { of: args[0] }), host)
             return host.textContent""", {"campaign": example("campaigns/winback"), "max_cost": {"bonus": 777},
@@ -251,7 +251,7 @@ class CrmActions(RolesCase):
         self.assertEqual(has_key, [[False], [True]])
 
     def test_a_mistake_in_wechat_s_fields_names_them(self):
-        self.run_script("""const { addTemplate } = await import('/src/marketing/templates.js')
+        self.run_script("""const { addTemplate } = await pageModule('templates')
             await addTemplate('notice-new-pin')""")
         self.addCleanup(self.click, "Cancel")
         self.click("WeChat")

@@ -107,7 +107,7 @@ class History(ConsoleCase):
 
     def test_a_large_sheet_has_text_as_text(self):
         self.visit("finance1", "/today")
-        self.page.js("""import('/src/parts/save.js').then(save => save.saveXlsx('large',
+        self.page.js("""pageModule('save').then(save => save.saveXlsx('large',
             [{ title: 'Name', kind: 'text', value: n => `=1+${n}` },
              { title: 'Sum', kind: 'money', total: true, value: n => n }],
             Array.from({ length: 9300 }, (_, n) => n)))""")

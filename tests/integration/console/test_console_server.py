@@ -173,14 +173,17 @@ class Server(unittest.TestCase):
                          ("index.html", "DENY", "nosniff"))
 
     @pytest.mark.quick
-    def test_the_names_of_codes_are_built_in_and_may_be_cached_until_they_change(self):
-        answer = self.send("GET /words.js")
+    def test_the_page_may_be_cached_until_its_content_changes(self):
+        page = self.files / "index.html"
+        answer, times = self.send("GET /"), page.stat()
+        known = {"If-None-Match": answer.headers["ETag"]}
+        self.assertEqual((answer.headers["Cache-Control"], self.send("GET /", known).status), ("no-cache", 304))
 
-        self.assertIn('"bank_card": ["银行卡", "Bank card"]', answer.text)
-        self.assertIn('"POST /v1/bills/*/withdrawal": ["撤回账单", "Withdraw a bill"]', answer.text)
-        self.assertEqual(answer.headers["Cache-Control"], "no-cache")
-        for tag, status in (answer.headers["ETag"], 304), ('"older"', 200):
-            self.assertEqual(self.send("GET /words.js", {"If-None-Match": tag}).status, status)
+        self.addCleanup(page.write_text, "index.html", "ascii")
+        page.write_text("INDEX.HTML", "ascii")
+        os.utime(page, ns=(times.st_atime_ns, times.st_mtime_ns))
+
+        self.assertEqual(self.send("GET /", known).text, "INDEX.HTML")
 
     @pytest.mark.quick
     def test_only_the_console_s_files_are_sent(self):
@@ -188,7 +191,7 @@ class Server(unittest.TestCase):
         self.assertEqual(answer.text, "vendor/a-1.js")
         self.assertEqual(self.send("GET /vendor/a-1.js", {"If-None-Match": answer.headers["ETag"]}).status, 304)
         for path in ("/../outside.js", "/vendor/../../outside.js", "/%2e%2e/outside.js", "/..%2foutside.js",
-                     "/.hidden.js",
+                     "/.hidden.js", "/assets/../../outside.js", "/version",
                      "/admin.token", "/admin.token%00.js", "/vendor", f"/{self.chain.dir}/outside.js",
                      "/" + "a" * 5000 + ".js"):
             with self.subTest(path[:40]):

@@ -1,6 +1,7 @@
 """The pages of Settings, in a real browser and with dual approval: who sees them, what their forms refuse, and what
 they show. test_console_roles.py makes each of their changes."""
 
+import pathlib
 import runpy
 import unittest
 
@@ -8,7 +9,7 @@ import pytest
 
 from console_case import ConsoleCase, OneDayChain
 from doctor_case import run_alerts
-from harness import TOP, http, wait_until
+from harness import BUILD, TOP, http, wait_until
 from hq_case import PASSWORD, WHY
 
 CONFIRM = "Type the store’s code to confirm"
@@ -19,13 +20,19 @@ TABS = {"approver1": ["Stores and regions", "Import members", "Users", "Quotas",
         "region1": ["Quotas"], "support1": [], "author1": []}
 # Signs in without loading the page again, which is slow, and returns the tabs of Settings.
 TABS_OF = """const [name, password, done] = arguments
-import('/src/session.js').then(session => session.signIn(name, password)).then(() => import('/src/menu.js'))
+pageModule('session').then(session => session.signIn(name, password)).then(() => pageModule('menu'))
   .then(menu => menu.visibleMenu().find(item => item.icon === 'settings')?.pages.map(page => page.title()) ?? [])
   .then(done, done)"""
 
 
 class Words(unittest.TestCase):
     source = staticmethod(runpy.run_path(f"{TOP}/api/words.py")["source"])
+
+    def test_the_pages_get_the_names_of_codes_and_the_titles_of_calls(self):
+        module = pathlib.Path(BUILD, "common/io/words.js").read_text("utf-8")
+
+        self.assertIn('"bank_card": ["银行卡", "Bank card"]', module)
+        self.assertIn('"POST /v1/bills/*/withdrawal": ["撤回账单", "Withdraw a bill"]', module)
 
     def test_the_build_refuses_a_logged_call_without_a_title(self):
         self.source("{}", {"paths": {"/v1/bills": {"get": {}}}})

@@ -41,7 +41,7 @@ hidden.forEach(e => (e.style.display = 'none'))
 const text = document.body.innerText
 hidden.forEach(e => (e.style.display = ''))
 return text"""
-PAGES = """import('/src/menu.js').then(menu =>
+PAGES = """pageModule('menu').then(menu =>
   arguments[0](menu.visibleMenu().flatMap(item => item.pages.map(page => page.path))))"""
 
 

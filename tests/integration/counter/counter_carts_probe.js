@@ -3,7 +3,7 @@
 // A step is `[name, ...arguments]`. `ringUp(steps)` resolves to what is due after them, and discards the order.
 window.ringUp = async steps => {
   const [{ draft, edit, sale, slot }, { planned }, { takeScan }, { coupons, offers, packages }] = await Promise.all(
-    ['sale', 'plan', 'search', 'entitlements'].map(name => import(`/src/sell/${name}.js`)),
+    ['sale', 'plan', 'search', 'entitlements'].map(pageModule),
   )
   const pick = list => name =>
     list()

@@ -22,7 +22,7 @@ pen.realFillText ??= pen.fillText
 pen.fillText = function (text, ...at) { drawn.push(text); this.realFillText(text, ...at) }
 window.papers = []
 window.print = () => papers.push(drawn.splice(0).join(' '))
-return import('/src/print/print.js').then(({ printing }) => (printing.by = arguments[0]))"""
+return pageModule('print').then(({ printing }) => (printing.by = arguments[0]))"""
 
 
 def full_width(text):
@@ -50,7 +50,7 @@ class CounterPage(Browser):
 
     def speak(self, language):
         self.driver.execute_async_script(
-            "import('/console/src/language.js').then(m => arguments[1](m.speak(arguments[0])))", language)
+            "pageModule('language').then(m => arguments[1](m.speak(arguments[0])))", language)
 
     def open(self, url):
         self.driver.get(url)
@@ -153,7 +153,7 @@ class CounterPage(Browser):
     def open_shift(self):
         """Without the screen, and with an empty drawer. Nothing happens if the lane has an open shift."""
         self.driver.execute_async_script("""const done = arguments[0]
-            Promise.all([import('/src/api.js'), import('/src/session.js')]).then(([api, { session, noteShift }]) =>
+            Promise.all([pageModule('api'), pageModule('session')]).then(([api, { session, noteShift }]) =>
               session.value.shift ??
                 api.call('POST', '/shifts', { action: 'open', amount: 0 }, { key: api.randomId() }).then(noteShift))
               .then(() => done())""")

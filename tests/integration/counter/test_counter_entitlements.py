@@ -347,7 +347,7 @@ class Visit(PageCase):
         page.reload()
         page.see("Go on: articles")
 
-        page.js("return import('/src/api.js').then(api => api.call('POST', ...arguments))",
+        page.js("return pageModule('api').then(api => api.call('POST', ...arguments))",
                 f"/orders/{self.drafts()[0]['order_no']}/cancel", {"verb": "sale"})
 
         page.see("Hand back, or enter again: Cash ¥10.00", "dialog")

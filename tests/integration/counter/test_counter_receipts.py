@@ -78,7 +78,7 @@ class Receipts(PageCase):
         return re.search(r"0101-1-\d+", self.page.text(".paid"))[0]
 
     def print_orders(self, *orders):
-        self.page.js("import('/src/print/print.js').then(m => m.printOrder(arguments[0]))", orders)
+        self.page.js("pageModule('print').then(m => m.printOrder(arguments[0]))", orders)
 
     def order(self, device, call, **body):
         return device.expect(201, f"POST {call}", {"order_no": self.number("N"), **body})
@@ -138,7 +138,7 @@ class Receipts(PageCase):
             self.assertNotRegex(text, "Total|Onto the card|NaN")
 
     def test_a_receipt_of_more_than_two_metres_continues_on_a_second_sheet(self):
-        slip = """import('/src/print/print.js').then(m => m.printSlip({ title: 'Long',
+        slip = """pageModule('print').then(m => m.printSlip({ title: 'Long',
             rows: [...Array.from({ length: 520 }, (_, row) => ['Row', row]), { barcode: '0101-1-1' }] }))"""
 
         self.choose("The host's printer", "80 mm")

@@ -278,14 +278,15 @@ class Counter(CounterCase):
             with urllib.request.urlopen(request) as answer:
                 self.assertEqual(answer.headers.get_all("Cache-Control"), [expected])
 
-    def test_the_store_serves_the_counter_and_the_shared_modules(self):
+    def test_the_store_serves_the_counter_and_the_libraries(self):
         require_libraries(BUILD)
         library = next(name for name in os.listdir(os.path.join(BUILD, "console/vendor")) if name.endswith(".js"))
+        bundle = next(name for name in os.listdir(os.path.join(BUILD, "counter/assets")) if name.endswith(".js"))
 
-        for path in ("/", "/words.js", "/console/src/libraries.js", f"/vendor/{library}"):
+        for path in ("/", f"/assets/{bundle}", f"/vendor/{library}"):
             with urllib.request.urlopen(self.host["url"] + path) as answer:
                 self.assertIn("default-src 'none'", answer.headers["Content-Security-Policy"])
-        for path in ("/meson.build", "/../console/index.html", "/console/src/../../counter/index.html"):
+        for path in ("/meson.build", "/../console/index.html", "/vendor/../index.html", "/src/main.js"):
             self.assertEqual(http(self.host["url"] + path)[0], 404, path)
 
 

@@ -25,7 +25,7 @@ LAN = "lan_listen = 127.0.0.1:0\n"
 COUNTER = f"counter = yes\nconsole_dir = {BUILD}/console\n"
 SECOND_PORT = "counter_listen = 127.0.0.1:0\n"
 DAY_S = 24 * 3600
-PAIR = """return import('/src/api.js').then(async ({ call }) => {
+PAIR = """return import(document.getElementById('bundle').href).then(async ({ api: { call } }) => {
     await call('POST', '/pair', { code: arguments[0] })
     return (await call('GET', '/session')).lane
 })"""

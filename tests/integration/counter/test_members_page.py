@@ -84,7 +84,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
 
     def print_by(self, way):
         self.page.driver.execute_async_script(
-            "import('/src/print/print.js').then(m => arguments[1](m.printing.by = arguments[0]))", way)
+            "pageModule('print').then(m => arguments[1](m.printing.by = arguments[0]))", way)
 
     def test_a_new_member_with_a_card_gets_type_consent_and_pin_and_tops_up_offline(self):
         page, phone, card = self.page, self.number("13500000"), self.number("62008880")
@@ -183,7 +183,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
 
     def test_a_cash_list_opens_a_shift_and_names_the_money_of_a_row_that_is_refused(self):
         page, (first, full, last) = self.page, [self.member(100) for _ in range(3)]
-        page.driver.execute_async_script("""import('/src/api.js').then(api => api.call('POST', '/shifts',
+        page.driver.execute_async_script("""pageModule('api').then(api => api.call('POST', '/shifts',
             { action: 'close', amount: 0 }, { key: api.randomId() })).then(arguments[0])""")
         self.addCleanup(page.open_shift)
         self.print_by("host")

@@ -33,7 +33,7 @@ class OrdersPage(PageCase):
         self.page.resize(DESKTOP)
         self.page.js("location.hash = '/sell'")
         self.page.wait_for(".sell")
-        self.page.js("return import('/src/orders/receipt.js').then(({ close }) => close())")
+        self.page.js("return pageModule('orderReceipt').then(({ close }) => close())")
 
     def order(self, call, **body):
         return self.manager.expect(201, f"POST {call}", {"order_no": self.number("N"), **body})["txn"]

@@ -175,7 +175,7 @@ class Queued(PageCase):
             page.reload()
             page.see("Queued, not charged yet", ".paid")
             self.look("queued")
-            slip = page.js("""return Promise.all([import('./src/print/receipt.js'), import('./src/sell/sale.js')])
+            slip = page.js("""return Promise.all([pageModule('printReceipt'), pageModule('sale')])
                 .then(([paper, sale]) => JSON.stringify(paper.receiptRows(sale.outcomes(), {})))""")
             self.next_sale()
             page.click("Shift")

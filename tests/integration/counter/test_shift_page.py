@@ -45,7 +45,7 @@ class ShiftPage(PageCase):
         wait_until(lambda: not page.texts("dialog"))
         self.assertNotIn("573", page.text(".drawer"))
         page.driver.execute_async_script("""window.print = () => (window.printed = true)
-            import('/src/print/print.js').then(({ printing }) => arguments[0]((printing.by = 'browser')))""")
+            pageModule('print').then(({ printing }) => arguments[0]((printing.by = 'browser')))""")
         page.press(" ", "571", "Enter")
         wait_until(lambda: page.js("return window.printed"), what="the slip")
         page.see("−¥2.50", ".drawer .change")
@@ -109,7 +109,7 @@ class ShiftPage(PageCase):
 class WithOtherScreens(PageCase):
     def close_shift(self):
         """Returns the cash that was expected."""
-        lane = self.page.js("return import('/src/session.js').then(({ session }) => session.value.lane)")
+        lane = self.page.js("return pageModule('session').then(({ session }) => session.value.lane)")
         return self.manager.shift(201, "close", 0, lane=lane)["expected"]
 
     def setUp(self):
@@ -167,7 +167,7 @@ class WithOtherScreens(PageCase):
             page.see("does not answer", "dialog")
             page.press("Escape")
 
-        shift = page.js("return import('/src/session.js').then(({ session }) => session.value.shift.shift)")
+        shift = page.js("return pageModule('session').then(({ session }) => session.value.shift.shift)")
         self.manager.expect("shift_open", "POST shifts", {"action": "open", "amount": 0},
                             Idempotency_Key=f"{shift}-cash_in-0-0")  # a colleague uses up the page's first key
         enter_without_answer("7", "late")

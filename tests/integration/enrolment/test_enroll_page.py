@@ -14,7 +14,7 @@ import pytest
 
 from console_case import lacking, open_browser
 from enrol_case import REASON, EnrolCase, Host
-from harness import BUILD, TOP, Chain, Numbered, wait_until
+from harness import BUILD, Chain, Numbered, wait_until
 from listeners import tls_context
 from ports import free_port
 
@@ -25,7 +25,7 @@ class PageHost(Host):
     def __init__(self, case, **settings):
         self.port = free_port()
         self.url = f"https://127.0.0.1:{self.port}"
-        super().__init__(case, **{"enroll_listen": f"127.0.0.1:{self.port}", "console_dir": f"{TOP}/console",
+        super().__init__(case, **{"enroll_listen": f"127.0.0.1:{self.port}", "console_dir": f"{BUILD}/console",
                                   **settings})
 
     def call(self, method, path, body=None, **headers):
@@ -53,7 +53,7 @@ class PageHost(Host):
 
     def has_counter(self):
         status, page = self.call("GET", "/index.html")
-        return status == 200 and "src/start.js" in page
+        return status == 200 and "/assets/start-" in page
 
 
 class Page(EnrolCase):
@@ -122,14 +122,14 @@ class Page(EnrolCase):
         del by_page.settings["enroll_listen"]
 
         for host in (by_command, by_page):
-            host.configure(console_dir=f"{TOP}/console")
+            host.configure(console_dir=f"{BUILD}/console")
             script = f"""ip link set lo up
                 NOTIFY_SOCKET=/none {host.program} --config {host.config} & trap "kill $!; wait" EXIT
                 curl -sk --noproxy '*' --retry 5 --retry-connrefused https://127.0.0.1:7313/index.html"""
             done = subprocess.run(["unshare", "--net", "sh", "-ec", script], capture_output=True, text=True, timeout=90,
                                   check=False)
 
-            self.assertIn("src/start.js", done.stdout, done.stderr)
+            self.assertIn("/assets/start-", done.stdout, done.stderr)
             self.assertEqual([host.endpoints()[name][-5:] for name in ("https", "counter")], [":7312", ":7313"])
 
     def test_a_configuration_that_forbids_the_counter_wins(self):
@@ -198,7 +198,7 @@ class InBrowser(Numbered, unittest.TestCase):
         self.chain = self.enterContext(Chain(stores=1))
         page = open_browser(self.chain, self.addCleanup)
         token = self.chain.tribctl("store", "enroll", "0102", "--region", "1", *REASON)["token"]
-        host = PageHost(self, console_dir=f"{BUILD}/console").serve()
+        host = PageHost(self).serve()
         page.resize((360, 640))
 
         def paste(text):
@@ -207,7 +207,7 @@ class InBrowser(Numbered, unittest.TestCase):
 
         def look(name, **words):
             for language, text in words.items():
-                page.driver.execute_script("return import('/src/shared.js').then(m => m.speak(arguments[0]))", language)
+                page.driver.execute_script("return pageModule('language').then(m => m.speak(arguments[0]))", language)
                 wait_until(lambda: text in page.text("main"), what=text)
                 self.assertLessEqual(page.driver.execute_script("return document.documentElement.scrollWidth"), 360)
                 page.pictures.mkdir(exist_ok=True)

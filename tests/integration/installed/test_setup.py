@@ -130,7 +130,7 @@ class OnlyHq(MachineCase):
 
         self.assertRegex(counter, ":7313$")
         for before in ("true", "systemctl restart trib-store"):
-            self.assertIn("src/start.js", self.there(f"{before} && curl -sSk -m 20 {counter}/index.html"))
+            self.assertIn("/assets/start-", self.there(f"{before} && curl -sSk -m 20 {counter}/index.html"))
 
     def test_answers_on_a_terminal_make_a_chain_whose_books_no_later_setup_touches(self):
         # What the packages leave on a system without a locale. The administrator has begun, and started HQ too early.

@@ -221,7 +221,7 @@ class Browser:
         self.js("probe.passMinute()")
 
     def speak(self, language):
-        self.driver.execute_async_script("import('/src/language.js').then(m => arguments[1](m.speak(arguments[0])))",
+        self.driver.execute_async_script("pageModule('language').then(m => arguments[1](m.speak(arguments[0])))",
                                          language)
 
     def _until_done(self, act, what):

@@ -103,3 +103,7 @@ window.probe = (() => {
     },
   }
 })()
+
+/* Resolves to a module that the page's `exports.js` names. The browser runs a bundle only once, so this is the page's
+ * own instance. */
+window.pageModule = async name => (await import(document.querySelector('script[type=module]').src))[name]

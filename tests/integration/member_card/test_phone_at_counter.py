@@ -25,7 +25,7 @@ from store_payment_case import wait_wallets
 WELCOME = {"id": "five", "name": "新客见面礼", "group": "coupon", "type": "fixed",
            "steps": [{"min": 3000, "value": 500}], "issue": {"days": 30}}
 CAMPAIGN = {"id": "welcome", "trigger": "joined", "reward": {"coupon": "five"}, "limit": 100}
-KEPT = """return import('/src/api.js').then(api => api.call('GET', '/drafts'))
+KEPT = """return pageModule('api').then(api => api.call('GET', '/drafts'))
   .then(drafts => [drafts, { ...localStorage }, { ...sessionStorage }, location.href, document.body.innerText])"""
 
 

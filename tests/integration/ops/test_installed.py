@@ -114,6 +114,16 @@ class Pages(unittest.TestCase):
         self.assertIn("/usr/local/share/tributary/docs/runbooks/restored-database.zh-CN.md", named)
         self.assertEqual([path for path in named if not os.path.isfile(root + path)], [])
 
+    def test_each_bundle_that_a_web_page_names_is_installed(self):
+        pages = list(pathlib.Path(root, "usr/local/share/tributary").glob("*/*.html"))
+
+        self.assertEqual(len(pages), 3)
+        for page in pages:
+            bundles = re.findall(r'"/(assets/[^"]+)"', page.read_text("utf-8"))
+            self.assertNotEqual(bundles, [])
+            self.assertEqual([name + more for name in bundles for more in ("", ".gz", ".map")
+                              if not (page.parent / (name + more)).is_file()], [])
+
     @unittest.skipUnless(shutil.which("mandoc"), "mandoc is not installed")
     def test_pages_are_clean(self):
         pages = find("man*/*.[18]")

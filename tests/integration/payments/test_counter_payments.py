@@ -40,7 +40,7 @@ class CounterPayments(PageCase):
         self.first_scan = len(self.gateways.scans)
 
     def wait_collecting(self):
-        self.page.wait_for_answer("return import('/src/payments/wallets.js').then(m => m.wallets().length === 2)")
+        self.page.wait_for_answer("return pageModule('wallets').then(m => m.wallets().length === 2)")
 
     def scan_code(self, wallet="wechat", behaviour="instant", **more):
         code = self.gateways.payment_code(wallet, behaviour, **more)
