@@ -3,6 +3,8 @@ bundle = [find_program('bundle.py'), find_program('esbuild', native: true), word
   '@OUTDIR@']
 console_pages = custom_target('console', input: 'index.html', output: ['index.html', 'assets'],
   depfile: 'pages.d', command: [bundle, '@INPUT@'], install: true, install_dir: console_dir)
+configure_file(input: 'version.in', output: 'version', install_dir: console_dir,
+  configuration: {'VERSION': meson.project_version()})
 foreach folder : ['bills', 'crm', 'vouchers']
   install_subdir('../deploy/examples' / folder, install_dir: console_dir / 'examples')
 endforeach

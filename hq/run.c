@@ -12,6 +12,7 @@
 #include "common/io/client/http_client.h"
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
+#include "common/io/console/console_copy.h"
 #include "common/io/encode.h"
 #include "common/io/file.h"
 #include "common/io/log.h"
@@ -454,6 +455,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || archive_create(&hq) < 0 ||
 	    book_create(&hq, &hq.book) < 0)
 		return 1;
+	hq.console = console_copy_create(config_string(hq.config, "hq", "console_dir"));
 	ev_signal_init(&term, on_signal, SIGTERM);
 	ev_signal_start(hq.loop, &term);
 	ev_signal_init(&interrupt, on_signal, SIGINT);
@@ -493,6 +495,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	db_destroy(hq.actions); /* after all that may answer a request */
 	repository_stop();
 	http_server_destroy(hq.http);
+	console_copy_destroy(hq.console);
 	tls_listener_close(&hq.tls);
 	monitor_finish(&hq.monitor);
 	book_destroy(hq.book);

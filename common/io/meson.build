@@ -8,6 +8,7 @@ common_io_sources = files(
   'config/daemon_args.c',
   'config/data_dir.c',
   'console/console_cookie.c',
+  'console/console_copy.c',
   'console/console_files.c',
   'console/passwords.c',
   'csv.c',

@@ -498,7 +498,8 @@ void api_on_request(void *ctx, struct http_request *req)
 
 	if (monitor_on_request(&h->monitor, req))
 		return;
-	if (c == NULL && console_serve(config_string(h->config, "hq", "console_dir"), req))
+	if (c == NULL &&
+	    console_serve(config_string(h->config, "hq", "console_dir"), h->console, req))
 		return;
 	if (c == NULL)
 		c = caller_create(h, req);

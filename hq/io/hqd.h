@@ -348,6 +348,7 @@ struct hqd {
 	const char *advertise, *advertise_enroll; /* the addresses that we give to others */
 	const char *config_path; /* for the child that checks the books */
 	const struct config *config;
+	struct console_copy *console;
 	struct node_keys keys;
 	uint8_t chain[16];
 	uint8_t account_key[ACCOUNT_KEY_BYTES];

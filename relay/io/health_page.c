@@ -144,7 +144,7 @@ void relayd_on_http(void *ctx, struct http_request *req)
 	enum code why_not;
 
 	if (monitor_on_request(&d->metrics.monitor, req) ||
-	    console_serve(d->settings->console_dir, req))
+	    console_serve(d->settings->console_dir, NULL, req))
 		return;
 	caller = is_authorized(d, req)  ? CALLER_ADMIN :
 		 sessions_admit(d, req) ? CALLER_MANAGER :

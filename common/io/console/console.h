@@ -10,17 +10,20 @@
  *        another site's page send that header only if this server allows it. So such a page cannot
  *        act for a user who is signed in.
  *   CS4  No script can read the cookie, and no answer to the console contains a session's token.
+ *   CS5  A page runs the code of one version. An address of a script or a style sheet has one content
+ *        for ever, and HQ serves the page of its own version until it is restarted.
  */
 #ifndef TRIB_IO_CONSOLE_H
 #define TRIB_IO_CONSOLE_H
 
+#include "common/io/console/console_copy.h"
 #include "common/io/http/http_server.h"
 
 #define CONSOLE_TOKEN_BYTES 65 /* as text */
 
 /* Answer a GET whose path is not below /v1/ with a file of dir, and return true. For any other request
- * only add the headers that keep browsers from storing its answer, and return false. */
-bool console_serve(const char *dir, struct http_request *req);
+ * only add the headers that keep browsers from storing its answer, and return false. `copy` may be NULL. */
+bool console_serve(const char *dir, const struct console_copy *copy, struct http_request *req);
 
 /* The same for the counter, whose folder `counter` is beside the console's folder `dir`. Paths below
  * /vendor/ lead to the console's libraries. */

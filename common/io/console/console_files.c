@@ -63,12 +63,16 @@ static bool is_below(const char *path, const char *folder)
 }
 
 /* The caller frees the result. NULL: there is no such file, or it cannot be read. */
-static char *read_file(const char *dir, const char *path, size_t *ret_len)
+static char *read_file(const char *dir, const struct console_copy *copy, const char *path,
+		       size_t *ret_len)
 {
+	const char *copied = console_copy_find(copy, path, ret_len);
 	char whole[PATH_MAX], *bytes = NULL;
 	struct stat st;
 	int fd = -1;
 
+	if (copied != NULL)
+		return memcpy(xmalloc(*ret_len + 1), copied, *ret_len);
 	if (snprintf(whole, sizeof(whole), "%s%s", dir, path) < (int)sizeof(whole))
 		fd = open(whole, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (fd < 0)
@@ -118,7 +122,8 @@ static void reply_file(struct http_request *req, const char *type, char *bytes, 
 	}
 }
 
-static void serve(const char *dir, const char *path, struct http_request *req)
+static void serve(const char *dir, const struct console_copy *copy, const char *path,
+		  struct http_request *req)
 {
 	const char *type = type_of(path), *accepted = http_header(req, "Accept-Encoding");
 	const char *known = http_header(req, "If-None-Match");
@@ -132,11 +137,11 @@ static void serve(const char *dir, const char *path, struct http_request *req)
 	}
 	if (type != NULL && accepted != NULL && strstr(accepted, "gzip") != NULL &&
 	    snprintf(packed, sizeof(packed), "%s.gz", path) < (int)sizeof(packed))
-		bytes = read_file(dir, packed, &len);
+		bytes = read_file(dir, copy, packed, &len);
 	if (bytes != NULL)
 		http_reply_header(req, "Content-Encoding", "gzip");
 	else if (type != NULL)
-		bytes = read_file(dir, path, &len);
+		bytes = read_file(dir, copy, path, &len);
 	if (bytes != NULL)
 		reply_file(req, type, bytes, len);
 	else
@@ -152,8 +157,8 @@ static bool has_libraries(const char *dir)
 }
 
 /* Answer with the file `path` of dir. The libraries are in console_dir. */
-static bool serve_site(const char *console_dir, const char *dir, const char *path,
-		       struct http_request *req)
+static bool serve_site(const char *console_dir, const char *dir, const struct console_copy *copy,
+		       const char *path, struct http_request *req)
 {
 	http_reply_header(req, "X-Content-Type-Options", "nosniff");
 	if (strcmp(http_method(req), "GET") != 0 || is_below(path, "/v1/")) {
@@ -164,9 +169,9 @@ static bool serve_site(const char *console_dir, const char *dir, const char *pat
 	http_reply_header(req, "X-Frame-Options", "DENY");
 	http_reply_header(req, "Referrer-Policy", "same-origin");
 	if (strcmp(path, "/") != 0) {
-		serve(dir, path, req);
+		serve(dir, copy, path, req);
 	} else if (has_libraries(console_dir)) {
-		serve(dir, "/index.html", req);
+		serve(dir, copy, "/index.html", req);
 	} else {
 		http_reply_header(req, "Content-Type", HTML);
 		http_reply_header(req, "Refresh", "10");
@@ -175,15 +180,15 @@ static bool serve_site(const char *console_dir, const char *dir, const char *pat
 	return true;
 }
 
-bool console_serve(const char *dir, struct http_request *req)
+bool console_serve(const char *dir, const struct console_copy *copy, struct http_request *req)
 {
 	const char *path = http_path(req);
 	char docs_dir[PATH_MAX];
 
 	if (!is_below(path, DOCS))
-		return serve_site(dir, dir, path, req);
+		return serve_site(dir, dir, copy, path, req);
 	snprintf(docs_dir, sizeof(docs_dir), "%s/../docs", dir);
-	return serve_site(dir, docs_dir, path + strlen(DOCS) - 1, req);
+	return serve_site(dir, docs_dir, NULL, path + strlen(DOCS) - 1, req);
 }
 
 bool console_serve_counter(const char *dir, struct http_request *req)
@@ -192,7 +197,7 @@ bool console_serve_counter(const char *dir, struct http_request *req)
 	char counter_dir[PATH_MAX];
 
 	if (is_below(path, VENDOR))
-		return serve_site(dir, dir, path, req);
+		return serve_site(dir, dir, NULL, path, req);
 	snprintf(counter_dir, sizeof(counter_dir), "%s/../counter", dir);
-	return serve_site(dir, counter_dir, path, req);
+	return serve_site(dir, counter_dir, NULL, path, req);
 }

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import sys
 import unittest
 
@@ -32,6 +33,7 @@ class Server(unittest.TestCase):
         (cls.files / "vendor").mkdir(parents=True)
         for name in ("index.html", "vendor/a-1.js", ".hidden.js", "admin.token", "../outside.js"):
             (cls.files / name).write_text(name, "ascii")
+        shutil.copy(f"{BUILD}/console/version", cls.files)
         cls.chain.restart_with(cls.chain.hq(), "tls_listen = 127.0.0.1:0")
         cls.set(f"console_dir = {cls.files}")
         cls.password = console.open_to_users(cls.chain)["users"][0]["password"]
