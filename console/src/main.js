@@ -15,7 +15,7 @@ import { route } from './route.js'
 import { visibleMenu } from './menu.js'
 import { Security } from './access/security.js'
 import { FirstTotp, Lock, SignIn } from './access/sign-in.js'
-import { isAdmin, resume, signOut, user } from './session.js'
+import { isAdmin, needsReload, resume, signOut, user } from './session.js'
 
 export * from './exports.js'
 
@@ -49,6 +49,11 @@ const Header = ({ path }) => html`<header class="top">
   <${UserMenu} />
 </header>`
 
+const ReloadNote = () => html`<p class="note warning" role="status">
+  ${t('系统版本已更新。请先保存正在填写的内容，再', 'The server has another version now. Save your work, and then ')}
+  <button type="button" class="link" onClick=${() => location.reload()}>${t('刷新页面', 'reload the page')}</button>
+</p>`
+
 const Console = () => {
   const items = visibleMenu()
   const pages = [...items.flatMap(item => item.pages), ...(hasSecurity() ? [SECURITY] : [])]
@@ -61,6 +66,7 @@ const Console = () => {
     <${Header} path=${current.path} />
     <${Menu} items=${items} current=${currentItem} />
     <main id="content" tabindex="-1">
+      ${needsReload.value && html`<${ReloadNote} />`}
       ${currentItem?.pages.length > 1 && html`<${Tabs} item=${currentItem} current=${current} />`}
       ${
         route.path.length > 1 &&

@@ -2,8 +2,16 @@
 import { REFRESH_MS, get, isLocked, post, remove } from './api.js'
 import { ref } from './libraries.js'
 import { ADMIN } from './parts/names.js'
+import { isOutdated } from './version.js'
 
 export const user = ref(null)
+
+/* True if the server has another version of the page. The user reloads it, because it may have unsaved input. */
+export const needsReload = ref(false)
+
+async function checkVersion() {
+  needsReload.value ||= await isOutdated()
+}
 
 const hasEnded = error => ['unauthorized', 'token_ended'].includes(error.code)
 
@@ -11,7 +19,8 @@ const hasEnded = error => ['unauthorized', 'token_ended'].includes(error.code)
  * Such a tab is reloaded. It is locked first, because the author of a draft can cancel the reload. */
 const tabs = new BroadcastChannel('session')
 tabs.onmessage = ({ data: name }) => {
-  if (!user.value || name === user.value.name) return
+  if (!user.value) return
+  if (name === user.value.name) return checkVersion()
   isLocked.value = true
   leave()
 }
@@ -52,6 +61,7 @@ async function beginSession(credentials) {
   user.value = await post('/session', credentials)
   tabs.postMessage(user.value.name)
   isLocked.value = false
+  checkVersion()
 }
 
 /* `more` has the fields that only HQ knows: `code` and `for_change`. */

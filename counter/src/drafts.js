@@ -97,6 +97,9 @@ export async function refuseUnbooked(lane) {
 /* When the employee changes, the page forgets its orders and their cards. The drafts stay on the host. */
 export const forgetOrders = () => slots.forEach(slot => slot.forget())
 
+/* True if a reload would lose a change of an order, such as a tender, that the host may lack. */
+export const hasUnsavedOrder = () => slots.some(slot => slot.isAheadOfHost())
+
 /* Repeats `send` while its outcome is not settled, until the deadline. */
 export async function insist(send, deadline = performance.now() + RETRY_FOR_MS) {
   for (;;) {
@@ -536,6 +539,8 @@ export function createSlot({
 
   /* The path of the screen that shows the order, unless it is blank. */
   slot.screen = () => !isBlank(slot.order.data) && screen(slot.order.data)
+
+  slot.isAheadOfHost = () => waiting > 0 || slot.order.isUnsaved || Boolean(forgotten?.isUnsaved)
 
   slot.forget = () => {
     if (!isBlank(slot.order.data)) forgotten = slot.order
