@@ -82,7 +82,7 @@ CLICKABLE = "button, a, label, [role=option]"
 PROBE = pathlib.Path(__file__).with_name("console_probe.js")
 
 
-def start_chromium(folder, flags=FLAGS, home=None):
+def start_chromium(folder, flags=FLAGS, home=None, logs=("browser",)):
     """Returns its driver. The profile and the downloads are in the folder.
 
     It is Chromium's headless shell, which has the same engine and needs half the CPU time. With `home` it is the whole
@@ -93,7 +93,7 @@ def start_chromium(folder, flags=FLAGS, home=None):
     for flag in (*flags, f"--user-data-dir={folder}/profile"):
         options.add_argument(flag)
     options.add_experimental_option("prefs", {"download": {"default_directory": f"{folder}/downloads"}})
-    options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
+    options.set_capability("goog:loggingPrefs", dict.fromkeys(logs, "ALL"))
     environment = {**os.environ, "TMPDIR": str(folder), **({"HOME": home} if home else {})}
     # Linux may divide the CPU by setsid(), which each daemon calls. Without it, all browsers would share one part.
     service = Service(shutil.which("chromedriver"), env=environment, popen_kw={"start_new_session": True})

@@ -1,0 +1,218 @@
+"""The console and the counter load with few requests and bytes, and an upgrade never mixes two versions of a page.
+
+Chromium's own log counts the requests. For an upgrade, the real bundler makes a second version of the pages, in which
+the tender `cash` has another name. It replaces the first one in the folder that the running daemons serve."""
+
+import gzip
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import unittest
+import urllib.request
+
+import pytest
+
+from console_case import lacking, open_browser, require_libraries, start_chromium
+from counter_case import CounterChain
+from counter_page_case import TEA, PageCase
+from harness import BUILD, TOP, http, scratch_dir, wait_until
+from page_visits import visit
+
+WORDS = pathlib.Path(BUILD, "common/io/words.js")
+PAGES = {"console": ["index.html"], "counter": ["index.html", "enroll.html"]}
+NAME_OF_CASH = "return pageModule('language').then(({ word }) => word('tender', 'cash'))"
+
+
+def bundle(site, folder, name_of_cash="Cash"):
+    """As the build does it."""
+    folder.mkdir(exist_ok=True)
+    (folder / "words.js").write_text(WORDS.read_text("utf-8").replace('"Cash"', f'"{name_of_cash}"'), "utf-8")
+    subprocess.run([f"{TOP}/console/bundle.py", "/usr/bin/esbuild", folder / "words.js", folder / "pages.d", folder,
+                    *(f"{TOP}/{site}/{page}" for page in PAGES[site])], check=True)
+
+
+def get(url, **headers):
+    """Returns the headers and the bytes."""
+    with urllib.request.urlopen(urllib.request.Request(url, headers=headers)) as answer:
+        return answer.headers, answer.read()
+
+
+def files_of(url):
+    """The paths that the page at this server names."""
+    return re.findall(r'"(/(?:assets|vendor)/[^"]+)"', get(url + "/")[1].decode())
+
+
+@pytest.mark.slow
+class Build(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(scratch_dir())
+        self.addCleanup(shutil.rmtree, self.folder)
+
+    def test_another_build_folder_gets_the_same_bytes(self):
+        def contents(folder):
+            return {path.name: path.read_bytes() for path in (*folder.glob("*.html"), *folder.glob("assets/*"))}
+
+        bundle("counter", self.folder)
+
+        self.assertTrue(contents(self.folder) == contents(pathlib.Path(BUILD, "counter")))
+
+    def test_the_build_knows_the_modules_styles_and_icon_of_a_page(self):
+        bundle("counter", self.folder)
+
+        named = (self.folder / "pages.d").read_text("utf-8")
+        for path in "counter/src/sell/sale.js", "console/src/language.js", "counter/styles.css", "counter/icon.svg":
+            self.assertIn(path, named)
+
+
+@unittest.skipIf(lacking(), lacking())
+class Visits(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        require_libraries(BUILD)
+        cls.chain = cls.enterClassContext(CounterChain(stores=1))
+        cls.urls = {"console": cls.chain.hq()["url"], "counter": cls.chain.store("0101")["url"]}
+
+    def test_a_first_visit_and_a_later_one_keep_their_budgets(self):
+        folder = scratch_dir()
+        self.addCleanup(shutil.rmtree, folder, ignore_errors=True)
+        driver = start_chromium(folder, logs=("performance",))
+        self.addCleanup(driver.quit)
+
+        for site, url in self.urls.items():
+            with self.subTest(site):
+                first, later = visit(driver, url + "/"), visit(driver, url + "/")
+
+                self.assertLessEqual({url + path for path in ("/", *files_of(url))}, set(first.urls))
+                self.assertLessEqual(len(first.urls), 12, first)
+                self.assertLessEqual(first.received_bytes, 750_000, first)
+                self.assertIn(url + "/", later.urls)
+                self.assertLessEqual(len(later.urls), 4, later)
+                self.assertLessEqual(later.received_bytes, 20_000, later)
+
+    def test_a_bundle_is_compressed_only_on_request_and_names_its_source_map(self):
+        for site, url in self.urls.items():
+            path, = (path for path in files_of(url) if "/main-" in path)
+
+            plain_headers, plain = get(url + path)
+            headers, packed = get(url + path, **{"Accept-Encoding": "gzip, br"})
+            source_map = json.loads(get(f"{url}/assets/{plain.decode().split('sourceMappingURL=')[-1].strip()}")[1])
+
+            self.assertEqual(gzip.decompress(packed), plain)
+            self.assertEqual([one["Content-Encoding"] for one in (plain_headers, headers)], [None, "gzip"])
+            self.assertEqual([one["Vary"] for one in (plain_headers, headers)], ["Accept-Encoding"] * 2)
+            self.assertIn("immutable", headers["Cache-Control"])
+            self.assertEqual(source_map["sourcesContent"][source_map["sources"].index(f"/{site}/src/main.js")],
+                             pathlib.Path(TOP, site, "src/main.js").read_text("utf-8"))
+
+
+@pytest.mark.extended
+class Upgrade(PageCase):
+    """Each test installs a version of its own. HQ and the store serve the folder `self.pages`."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.pages = pathlib.Path(cls.chain.dir, "pages")
+        for site in PAGES:
+            shutil.copytree(f"{BUILD}/{site}", cls.pages / site, symlinks=True)
+        for node in cls.chain.hq(), cls.host:
+            cls.chain.restart_with(node, f"console_dir = {cls.pages}/console")
+        cls.page.wait_for(".gate")
+        cls.console = open_browser(cls.chain, cls.addClassCleanup)
+        cls.url = cls.chain.hq()["url"]
+
+    def tearDown(self):
+        """The browser logs each request that a restart has cut off."""
+        self.assertEqual([fault for fault in self.page.faults() if "net::ERR_CONNECTION" not in fault], [])
+
+    def install(self, site, version):
+        """Replace the files as a package does. The name of cash is now the version."""
+        bundle(site, self.pages / site, name_of_cash=version)
+        (self.pages / "console/version").write_text(version + "\n", "ascii")
+
+    def restart(self, node):
+        self.chain.kill(node)
+        self.chain.start(node)
+
+    def name_of_cash(self, page):
+        return page._until_done(lambda: page.js(NAME_OF_CASH), "a page that has started")
+
+    def test_hq_serves_its_own_page_until_it_is_restarted(self):
+        self.console.begin_anew()
+        old_name, old_files = self.name_of_cash(self.console), files_of(self.url)
+
+        self.install("console", "9.0.1")
+        self.console.driver.execute_cdp_cmd("Network.clearBrowserCache", {})
+        self.console.begin_anew()
+        before_restart = self.name_of_cash(self.console)
+        self.restart(self.chain.hq())
+        self.console.begin_anew()
+
+        self.assertEqual([before_restart, self.name_of_cash(self.console)], [old_name, "9.0.1"])
+        gone, = set(old_files) - set(files_of(self.url))
+        self.assertEqual(http(self.url + gone)[0], 404)
+
+    def test_a_new_build_of_the_same_version_needs_no_restart(self):
+        shutil.copy(f"{BUILD}/console/version", self.pages / "console")
+
+        bundle("console", self.pages / "console", name_of_cash="edited")
+        self.console.begin_anew()
+
+        self.assertEqual(self.name_of_cash(self.console), "edited")
+
+    def test_an_open_console_keeps_its_version_and_offers_the_new_one(self):
+        self.console.sign_in("finance1")
+        old_name = self.name_of_cash(self.console)
+        self.assertNotIn("another version", self.console.text())
+
+        self.install("console", "9.0.2")
+        self.restart(self.chain.hq())
+        self.console.refresh()
+        self.console.see("Your session has ended", "dialog")
+        self.console.type("Password", self.chain.state["console"]["users"][0]["password"] + "\n")
+        self.console.see("The server has another version now")
+        self.console.look("another-version")
+        self.console.move("/liability")
+        kept_name = self.name_of_cash(self.console)
+        self.console.click("reload the page")
+
+        self.assertEqual(kept_name, old_name)
+        wait_until(lambda: self.name_of_cash(self.console) == "9.0.2", what="the new version")
+
+    def test_a_counter_takes_the_new_version_at_the_sign_in_and_keeps_its_sale(self):
+        self.page.scan(TEA)
+        wait_until(lambda: self.page.texts(".lines li") and self.page.js("return probe.calls === 0"), what="a draft")
+        old_name = self.name_of_cash(self.page)
+
+        self.install("counter", "9.0.3")
+        self.restart(self.host)
+        self.page.wait_for(".gate")
+        name_at_gate = self.name_of_cash(self.page)
+        self.sign_in("周敏")
+
+        self.assertEqual(name_at_gate, old_name)
+        wait_until(lambda: self.name_of_cash(self.page) == "9.0.3", what="the new version")
+        self.page.see("Oolong tea", ".lines")
+        self.discard()
+
+    def test_a_counter_is_not_reloaded_while_the_host_lacks_its_order(self):
+        old_name = self.name_of_cash(self.page)
+        self.page.lose("PUT /v1/drafts", "request", times=1000)
+        self.page.scan(TEA)
+        self.page.wait_for_answer("return network.hits > 0")
+
+        self.install("counter", "9.0.4")
+        self.restart(self.host)
+        self.page.wait_for(".gate")
+        self.page.js("network.fault = null")
+        self.sign_in("周敏")
+
+        self.page.see("Oolong tea", ".lines")
+        self.assertEqual(self.name_of_cash(self.page), old_name)
+        self.discard()
+        self.page.click("Lock")
+        self.sign_in("周敏")
+        wait_until(lambda: self.name_of_cash(self.page) == "9.0.4", what="the new version")
+        self.page.wait_for(".frame")
