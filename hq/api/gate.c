@@ -26,6 +26,7 @@
 #include "hq/api/gate.sql.h"
 
 #define READS_MAX 64 /* that wait on each connection for users */
+#define COUNTER_READS_MAX 8 /* counters are many, and must leave room there for users */
 #define COMMAND_TOKEN_BYTES 64
 #define LOOK_S 0.05
 #define LIST_MAX_BYTES (4 << 20) /* 20,000 orders with all fields at their longest */
@@ -463,6 +464,14 @@ static void start_call(struct caller *who, struct http_request *req)
 	call_query(c, via_quick_reader, STATEMENT(find_store), on_store_read);
 }
 
+static bool is_reader_full(const struct caller *c, const struct route *r)
+{
+	if (c->kind == CALLER_COUNTER)
+		return db_queued(reader_for(c)) >= COUNTER_READS_MAX;
+	return (r->rights != 0 || c->is_costly) && !has_admin_token(c) &&
+	       db_queued(reader_for(c)) >= READS_MAX;
+}
+
 static void admit(struct hqd *h, struct http_request *req, const struct route *r)
 {
 	api_caller(req)->is_costly = (r->flags & ROUTE_COSTLY) != 0;
@@ -473,9 +482,7 @@ static void admit(struct hqd *h, struct http_request *req, const struct route *r
 	else if ((r->flags & ROUTE_SUMMED) && !api_caller(req)->has_waited &&
 		 report_sums_wait(on_summed, req))
 		return;
-	else if ((r->rights != 0 || (r->flags & ROUTE_COSTLY)) && !route_changes(r) &&
-		 !has_admin_token(api_caller(req)) &&
-		 db_queued(reader_for(api_caller(req))) >= READS_MAX)
+	else if (!route_changes(r) && is_reader_full(api_caller(req), r))
 		api_reply_failed(req, ERR_AGAIN, "too many users' reads are waiting");
 	else if (route_changes(r) && !(r->flags & ROUTE_UNVERIFIED) && !streams_may_decide(h))
 		api_put_off(h, req);

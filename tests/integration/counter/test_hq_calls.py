@@ -337,6 +337,16 @@ class Hostile(ExtraCallsCase):
         self.assertEqual((refused, search.IsInitialized()), ({429}, True))
         self.assertEqual({thief.answer(want).status for want in wants[:OPEN_MAX]}, {200})
 
+    def test_counters_cannot_fill_the_queue_of_the_users_reports(self):
+        thieves = [self.thief(code) for code in ("0102", "0104", "0105")]
+
+        with self.chain.locked("trib.stock_note"):
+            calls = {thief.start(path=MOVEMENTS): thief for thief in thieves for _ in range(OPEN_MAX)}
+            first = wait_until(lambda: [end.want for end in list(self.relay.ends) if end.want in calls])[0]
+
+        self.assertEqual(calls[first].answer(first).status, 503)
+        self.assertEqual({thief.answer(want).status for want, thief in calls.items()}, {200, 503})
+
     def test_a_wrong_ticket_is_refused_while_a_call_is_open(self):
         thief = self.thief("0104")
 
