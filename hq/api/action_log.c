@@ -288,7 +288,8 @@ static void on_store_checked(struct call *c, const PGresult *rows)
 
 void call_list_actions(struct call *c)
 {
-	if (call_has(c, "user") && !call_is(c, "user", users_admin()->name)) {
+	/* Names in brackets are no users: the administrator, HQ itself, and employees at counters. */
+	if (call_has(c, "user") && call_text(c, "user")[0] != '(') {
 		const struct user *u = users_named(call_text(c, "user"));
 
 		if (u == NULL) {

@@ -39,7 +39,7 @@ components:
       name: user
       in: query
       required: false
-      schema: {type: string, description: A user's name., minLength: 1, maxLength: 64}
+      schema: {type: string, description: 'A user''s name, or another value of `by`.', minLength: 1, maxLength: 64}
 
   schemas:
     Action:

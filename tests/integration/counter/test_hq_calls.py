@@ -167,7 +167,7 @@ class ExtraCalls(ExtraCallsCase):
 
         self.assertEqual((first[0], second, self.notes()), (201, first, ["once"]))
         logged = [(row["call"], row["status"], row["staff_name"], row["from"])
-                  for row in self.at_hq("/v1/log?store=0101")["items"] if row["by"] == f"(0101/{staff})"]
+                  for row in self.at_hq(f"/v1/log?store=0101&user=(0101/{staff})")["items"]]
         self.assertEqual(logged, [("POST /v1/notes", 201, "李娜", "")])
 
     def test_case_2_each_store_lists_its_own_row_although_both_have_used_one_key(self):
