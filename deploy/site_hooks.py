@@ -166,9 +166,12 @@ def index_chinese(config):
         return
     path = pathlib.Path(config["site_dir"], "search/search_index.json")
     index = json.loads(path.read_text("utf-8"))
+    previous = None
     for entry in index["docs"]:
         suffixes = re.findall(f"(?=([{HAN}]{{2,{PHRASE_LENGTH}}}))", f"{entry['title']} {entry['text']}")
-        # A page's own entry repeats the text of its sections.
+        # A page's own entry repeats the text of its sections, and the search shows it in place of the first one.
         if suffixes and "#" in entry["location"]:
-            entry["text"] = " ".join([entry["text"].ljust(TEASER_LENGTH), *sorted(set(suffixes))])
+            shown = entry if "#" in previous["location"] else previous
+            shown["text"] = " ".join([shown["text"].ljust(TEASER_LENGTH), *sorted(set(suffixes))])
+        previous = entry
     path.write_text(json.dumps(index, ensure_ascii=False), "utf-8")
