@@ -1,15 +1,17 @@
 // The counter's root: pairing, sign-in or the screens, and the poll that keeps all of them up to date.
 import { isHostDown, refusal } from './api.js'
 import { catalog, readCatalog } from './catalog.js'
-import { forgetOrders, readDrafts, showOwnDraft } from './drafts.js'
+import { forgetOrders, hasUnsavedOrder, readDrafts, showOwnDraft } from './drafts.js'
 import { Dialogs, closeDialogs } from './parts/dialog.js'
 import { Banners, Menu } from './parts/frame.js'
 import { Notice, clearNotice } from './parts/notice.js'
 import { readPayments } from './payments/wallets.js'
 import { currentScreen, visibleScreens } from './screens/menu.js'
 import { Pair, SignIn } from './screens/sign-in.js'
+import { hasWaitingAppointment } from './sell/appointment.js'
+import { hasOpenCheckIn } from './sell/check-in.js'
 import { employee, health, readSession, session } from './session.js'
-import { createApp, html, language, ref, t, watch } from './shared.js'
+import { createApp, html, isOutdated, language, ref, t, watch } from './shared.js'
 
 export * from './exports.js'
 
@@ -18,9 +20,25 @@ const POLL_MS = 2000
 /* The screens wait for the catalog and the drafts, because the lane's draft or result must come first (CT3). */
 const isReady = ref(false)
 
+/* False while the page has only the session that it found when it was loaded. An upgrade would have ended that. */
+let mayBeOutdated = false
+
+/* Counts the checks of the version that are under way. No work begins, since a reload would break it off. */
+let checks = 0
+
+const wouldLoseWork = () => hasUnsavedOrder() || hasOpenCheckIn() || hasWaitingAppointment()
+
+/* Takes the host's version of the page after a sign-in, unless the page knows something that the host may not. */
+async function reloadIfOutdated() {
+  if (!mayBeOutdated || wouldLoseWork()) return
+  checks++
+  if ((await isOutdated()) && !wouldLoseWork()) location.reload()
+  else checks--
+}
+
 async function readWork() {
   const who = employee.value?.staff
-  if (!who) return
+  if (!who || checks > 0) return
   try {
     if (!catalog.value) await readCatalog(health.value) // a draft's result prints at once, which needs the articles
     if (!catalog.value) return
@@ -35,6 +53,7 @@ async function poll() {
   try {
     const before = employee.value?.staff
     if (session.value !== null) await readSession()
+    mayBeOutdated ||= !employee.value
     if (employee.value?.staff === before) await readWork()
   } finally {
     setTimeout(poll, POLL_MS)
@@ -42,11 +61,13 @@ async function poll() {
 }
 
 /* Runs when another employee, or nobody, is signed in. */
-async function begin() {
+async function begin(who, before) {
+  mayBeOutdated ||= Boolean(before)
   isReady.value = false
   closeDialogs()
   clearNotice()
   forgetOrders()
+  if (who) await reloadIfOutdated()
   await readWork()
 }
 

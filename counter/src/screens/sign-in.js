@@ -1,7 +1,6 @@
 // The screens before the work begins: pairing the browser by a code, and signing in.
 import iconUrl from '../../icon.svg'
 import { isHostDown, lockout, mistake, refusal } from '../api.js'
-import { hasUnsavedOrder } from '../drafts.js'
 import { useKeys } from '../keys.js'
 import { StaffChoices } from '../parts/approval.js'
 import { Button, Field, SCAN_REFUSED } from '../parts/controls.js'
@@ -9,7 +8,7 @@ import { PinPad, takePin } from '../parts/dialog.js'
 import { Banners, LanguageButton } from '../parts/frame.js'
 import { Refusal } from '../parts/notice.js'
 import { pair, session, signIn } from '../session.js'
-import { html, isOutdated, nextTick, onMounted, reactive, ref, said, t } from '../shared.js'
+import { html, nextTick, onMounted, reactive, ref, said, t } from '../shared.js'
 
 const DEVICE_CODE = 8
 const MANAGER_CODE = 12
@@ -124,11 +123,7 @@ const StaffSignIn = {
     }
     async function act(form) {
       if (!form.staff) throw mistake('请先选择员工。', 'Choose your name first.')
-      const [who, pin] = [form.staff, takePin(form)]
-      // It asks first, because the page begins to save its order as soon as the employee is signed in.
-      const isOld = await isOutdated()
-      await signIn(who, pin)
-      if (isOld && !hasUnsavedOrder()) location.reload()
+      await signIn(form.staff, takePin(form))
     }
     const first = staff().length === 1 ? staff()[0].staff : undefined
     const keys = { ArrowDown: () => step(1), ArrowUp: () => step(-1) }

@@ -38,6 +38,8 @@ const NO_STAFF = mistake(
 /* The address's arguments, until Sell is shown. An employee may have to sign in first. */
 const waiting = shallowRef(null)
 
+export const hasWaitingAppointment = () => Boolean(waiting.value)
+
 watch(
   () => route.query,
   query => {

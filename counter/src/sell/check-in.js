@@ -27,6 +27,9 @@ export const dismissCheckIn = () => (checkedIn.value = null)
 /* The order numbers of the attempts that have not succeeded. */
 const numbers = new Map()
 
+/* True if an attempt of today may have been booked, so that its number must not be forgotten. */
+export const hasOpenCheckIn = () => [...numbers.keys()].some(key => key.includes(health.value.business_day))
+
 /* The accounts whose answer is awaited. The next member may be scanned meanwhile. */
 const sending = new Set()
 

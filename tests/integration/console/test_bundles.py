@@ -197,6 +197,19 @@ class Upgrade(PageCase):
         self.page.see("Oolong tea", ".lines")
         self.discard()
 
+    def test_a_counter_keeps_an_appointment_s_link_through_the_sign_in(self):
+        old_name = self.name_of_cash(self.page)
+        self.install("counter", "9.0.5")
+        self.restart(self.host)
+        self.page.wait_for(".gate")
+
+        self.page.js("location.hash = '#/sell?appointment=1&account=unknown'")
+        wait_until(lambda: self.page.js("return location.hash") == "#/sell")
+        self.sign_in("周敏")
+
+        self.page.see("cannot find the member")
+        self.assertEqual(self.name_of_cash(self.page), old_name)
+
     def test_a_counter_is_not_reloaded_while_the_host_lacks_its_order(self):
         old_name = self.name_of_cash(self.page)
         self.page.lose("PUT /v1/drafts", "request", times=1000)
