@@ -27,22 +27,28 @@ def handle_signals(handler):
             signal.signal(number, handler)
 
 
-def processes():
-    """Yields (pid, its parent's pid, clock ticks of CPU time with the children that it has waited for)."""
-    for pid in filter(str.isdigit, os.listdir("/proc")):
+def processes(pids=None):
+    """Yields (pid, its parent's pid, clock ticks of CPU time with the children that it has waited for) of all
+    processes, or of those among `pids` that still exist."""
+    for pid in pids or filter(str.isdigit, os.listdir("/proc")):
         with contextlib.suppress(OSError, IndexError), open(f"/proc/{pid}/stat", "rb", buffering=0) as stat:
             fields = stat.read(1024).rpartition(b")")[2].split(maxsplit=15)  # see proc(5)
-            yield int(pid), int(fields[1]), sum(map(int, fields[11:15]))
+            if fields[0] != b"X":  # its parent is collecting it
+                yield int(pid), int(fields[1]), sum(map(int, fields[11:15]))
 
 
 def cpu_seconds(root):
     """The CPU time of a subreaper and all its descendants, including those that have ended."""
-    children, ticks, tree = {}, {}, [root]
-    for pid, parent, ticks[pid] in processes():
-        children.setdefault(parent, []).append(pid)
-    for pid in tree:
-        tree += children.pop(pid, [])
-    return sum(ticks.get(pid, 0) for pid in tree) / os.sysconf("SC_CLK_TCK")
+    while True:
+        children, tree = {}, [root]
+        for pid, parent, _ in processes():
+            children.setdefault(parent, []).append(pid)
+        for pid in tree:
+            tree += children.pop(pid, [])
+        ticks = {pid: own for pid, _, own in processes(tree)}
+        # If a process has gone meanwhile, its time may have moved to a parent that was already read.
+        if len(ticks) == len(tree) or root not in ticks:
+            return sum(ticks.values()) / os.sysconf("SC_CLK_TCK")
 
 
 def kill_children():
