@@ -16,7 +16,7 @@ import pytest
 
 from console_case import lacking, open_browser, require_libraries, start_chromium
 from counter_case import CounterChain
-from counter_page_case import TEA, PageCase
+from counter_page_case import RULES, TEA, PageCase
 from harness import BUILD, TOP, http, scratch_dir, wait_until
 from page_visits import visit
 
@@ -110,6 +110,10 @@ class Visits(unittest.TestCase):
 @pytest.mark.extended
 class Upgrade(PageCase):
     """Each test installs a version of its own. HQ and the store serve the folder `self.pages`."""
+
+    rules = {**RULES, "tiers": [{"id": "gold", "name": "金卡"}],
+             "memberships": [{"id": "year", "name": "年卡", "tier": "gold", "months": 12, "price": 366000,
+                              "includes": [{"sku": "A1", "per_day": 2}]}]}
 
     @classmethod
     def setUpClass(cls):
@@ -209,6 +213,24 @@ class Upgrade(PageCase):
 
         self.page.see("cannot find the member")
         self.assertEqual(self.name_of_cash(self.page), old_name)
+
+    def test_a_check_in_whose_answer_was_lost_is_booked_once_across_an_upgrade(self):
+        card = self.member()
+        self.till("POST sales", {"order_no": f"Y{card}", "card_no": card, "membership": "year",
+                                 "tenders": [{"type": "cash", "amount": 366000}]})
+        self.page.lose("POST /v1/sales", "answer")
+        self.page.scan(card)
+        self.page.press(" ")
+        self.page.see("does not answer", ".check-in")
+
+        self.install("counter", "9.0.6")
+        self.restart(self.host)
+        self.sign_in("周敏")
+        self.page.scan(card)
+        self.page.press(" ")
+
+        self.page.see("Checked in", ".check-in")
+        self.assertEqual(len(self.sales(card)), 2)  # the membership, and one visit
 
     def test_a_counter_is_not_reloaded_while_the_host_lacks_its_order(self):
         old_name = self.name_of_cash(self.page)
