@@ -61,6 +61,7 @@ def tests_of_ci(tests):
              if CI_SUITES & {suite.split(":")[-1] for suite in test["suite"]}}
     files = {test.split(".")[0] for test in tests} & {path.stem for path in COPY.glob("tests/integration/*/test_*.py")}
     if files:
+        run("ninja", "-C", BUILD, *INTEGRATION_TARGETS)  # the tests' files read the merged contracts
         found.update(run(RUN_PY, "--list", "--ci", *sorted(files))[1].split())
     return tests & found
 
