@@ -239,6 +239,14 @@ class DayCase(Steps, unittest.TestCase):
         self.record_stock("F3", "Count", {TEA: "21"})
         self.see(".levels b", "21", "0", "0", "9", "0")
 
+    def check_movements(self):
+        self.chain.wait_at_rest(with_reports=True)
+        self.hand.command("F1", "Levels")
+        self.hand.command("F7", "Recent movements")
+        self.see(".movements b", "−1", "12", "24")
+        self.look("movements")
+        self.hand.command("Escape", "Back")
+
     def close_shift(self):
         self.go("交班", "Shift", ".drawer")
         self.assertNotIn("928", self.page.text())
@@ -273,6 +281,8 @@ class DayCase(Steps, unittest.TestCase):
         self.sell_to_a_walk_in()
         self.refund(txn)
         self.keep_stock()
+        if is_online:
+            self.check_movements()
         self.close_shift()
         self.close_day()
         self.assertTrue(is_online or not self.chain.sql("SELECT 1 FROM book.store_day"))
