@@ -84,7 +84,7 @@ class Product(CallsCase):
                           {"order_no": "D", "action": "delivery", "lines": [{"sku": "TEA", "qty": qty}]})
         self.chain.wait_at_rest(with_reports=True)
 
-        _, page = call_hq(self.manager, "GET", MOVEMENTS)
+        page = self.manager.expect(200, "POST hq-calls", {"method": "GET", "path": MOVEMENTS})
 
         self.assertEqual([(m["store"], m["change"], m["operator_name"], m["value"]) for m in page["items"]],
                          [("0101", 3000, "王芳", None)])

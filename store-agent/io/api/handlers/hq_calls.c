@@ -31,10 +31,12 @@ static void on_answer(struct member_call *call, const Trib__V1__MemberAnswer *a)
 {
 	struct hq_call *c = (struct hq_call *)call;
 
-	if (a != NULL && a->body != NULL && a->status >= 200 && a->status <= 599)
+	if (a != NULL && a->body != NULL && a->status >= 200 && a->status <= 599) {
+		answer_headers(call->store, c->http);
 		http_reply(c->http, (int)a->status, a->body, strlen(a->body));
-	else
+	} else {
 		answer_without_body(call->store, c->http, a != NULL ? (int)a->status : 0);
+	}
 	n_open--;
 	free(c);
 }
