@@ -45,7 +45,7 @@ TYPE_KEYWORDS = {
 COUNTER_FLAGS = {"regional", "reads", "logged", "costly", "summed"}
 COUNTER_RIGHTS = {"stores", "propose"}  # of users who make the same call
 COUNTER_BARRED_FORMATS = {"account", "card-number", "password"}
-COUNTER_BARRED_NAMES = re.compile(r"(^|_)(phones?|mobile|card_no|pin)($|_)")
+COUNTER_BARRED_NAMES = re.compile(r"(^|_)(phones?|mobile|accounts?|cards?|pin|password)($|_)")
 
 PRINTABLE = ("只能是英文字母、数字和符号，不能有空格", "must be printable ASCII without spaces")
 STORE_CODE = ("STORE_CODE", 15, ("须为门店编号，如 0101", "must be a store's code, such as 0101"))
@@ -235,8 +235,7 @@ class Table:
         require(list(content) == ["application/json"], where, "the answer must be JSON")
         for part in (*parts.values(), content["application/json"]["schema"]):
             for name, s in self.schemas_in(part):
-                require(s.get("type") != "object" or set(s) & {"properties", "additionalProperties"}, where,
-                        f"the members of {name or 'the answer'} must be described")
+                require(is_described(s), where, f"the type and members of {name or 'the answer'} must be described")
                 require(s.get("format") not in COUNTER_BARRED_FORMATS and not COUNTER_BARRED_NAMES.search(name),
                         where, f"{name} may be an account, a card, a secret or a phone number")
 
@@ -290,6 +289,17 @@ class Table:
     def header(self):
         """The text of HANDLERS.h. Call source() first."""
         return "#pragma once\n" + "".join(f"call_handler {name};\n" for name in sorted(self.handlers))
+
+
+def is_described(schema):
+    """False if the schema admits values about whose contents it says nothing."""
+    types = schema.get("type", [])
+    if "object" in types:
+        others = schema.get("additionalProperties")
+        return others is not True and ("properties" in schema or others is not None)
+    if "array" in types:
+        return "items" in schema
+    return bool(types or set(schema) & {"enum", "const", "allOf", "anyOf", "oneOf"})
 
 
 def is_write(method, call):

@@ -141,7 +141,11 @@ class Generator(unittest.TestCase):
             ("must use caller_store", "post", keyed | {"x-connection": "writer"}),
             ("must be JSON", "get", answer(rows(), kind="text/csv")),
             ("members of the answer", "get", answer({"type": "object"})),
-            ("member_phone may be", "get", answer(rows(member_phone={"type": "string"}))),
+            *(("members of extra", "get", answer(rows(extra=schema)))
+              for schema in ({}, {"type": ["object", "null"]}, {"type": "object", "additionalProperties": True},
+                             {"type": "array"})),
+            *((f"{name} may be", "get", answer(rows(**{name: {"type": "string"}})))
+              for name in ("member_phone", "account", "card_no", "cards", "password")),
             ("whose may be", "get", with_filter("whose", type="string", format="account") | sound),
         ]
 
