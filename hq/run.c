@@ -179,11 +179,15 @@ static int start_http(const struct config *c, const struct hqd_http *at)
 	return 0;
 }
 
+/* No counter waits longer than COUNTER_CALL_WAIT_MS. */
+#define COUNTER_SESSION "-c statement_timeout=10s -c jit=off"
+
 static int create_readers(const struct config *c)
 {
 	const char *login = config_string(
 		c, "hq", config_has(c, "hq", "postgres_users") ? "postgres_users" : "postgres");
-	int r = 0;
+	int r = db_create_with(hq.loop, login, "trib-hq counters", COUNTER_SESSION,
+			       &hq.counter_reader);
 
 	for (size_t i = 0; i < HQ_READERS && r == 0; i++)
 		r = db_create(hq.loop, login, &hq.user_readers[i]);
@@ -490,6 +494,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	db_destroy(hq.db);
 	for (size_t i = 0; i < HQ_READERS; i++)
 		db_destroy(hq.user_readers[i]);
+	db_destroy(hq.counter_reader);
 	relays_destroy(&hq);
 	http_client_destroy(hq.client);
 	db_destroy(hq.actions); /* after all that may answer a request */

@@ -60,8 +60,14 @@ static void on_report(void *ctx, int err, const PGresult *rows, const char *mess
 void api_query_report(struct http_request *req, const char *sql, int n_params,
 		      const char *const *values, db_callback cb, void *ctx)
 {
-	struct report *r = xmalloc(sizeof(*r));
+	struct report *r;
 
+	/* On the replica, counters would share one queue with the users' reports. */
+	if (api_caller(req)->kind == CALLER_COUNTER) {
+		db_query(api_reader(api_caller(req)->h, req), sql, n_params, values, cb, ctx);
+		return;
+	}
+	r = xmalloc(sizeof(*r));
 	*r = (struct report){ req, cb, ctx };
 	replica_query(&(struct replica_read){ .queue = REPLICA_PAGES,
 					      .user = { api_caller(req)->scope, has_left, req },

@@ -6,8 +6,9 @@
 #include "hq/api/api.h"
 
 /* As db_query() on api_reader(), for a costly query whose result may be some seconds old. It runs on
- * the replica if that is usable. sql must be static, and takes its time from trib.as_of(). Figures
- * for a month's end, and whatever shows a user's own change, must not be read in this way. */
+ * the replica if that is usable, unless a counter calls. sql must be static, and takes its time from
+ * trib.as_of(). Figures for a month's end, and whatever shows a user's own change, must not be read
+ * in this way. */
 void api_query_report(struct http_request *req, const char *sql, int n_params,
 		      const char *const *values, db_callback cb, void *ctx);
 

@@ -26,7 +26,6 @@
 #include "hq/api/gate.sql.h"
 
 #define READS_MAX 64 /* that wait on each connection for users */
-#define COUNTER_READS_MAX 8 /* counters are many, and must leave room there for users */
 #define COMMAND_TOKEN_BYTES 64
 #define LOOK_S 0.05
 #define LIST_MAX_BYTES (4 << 20) /* 20,000 orders with all fields at their longest */
@@ -208,6 +207,8 @@ static struct db *reader_for(const struct caller *c)
 {
 	struct db *const *readers = c->h->user_readers, *freest = readers[0];
 
+	if (c->kind == CALLER_COUNTER)
+		return c->h->counter_reader;
 	if (c->is_costly)
 		return readers[HQ_READERS - 1];
 	for (size_t i = 1; i < HQ_READERS - 1; i++) {
@@ -466,8 +467,6 @@ static void start_call(struct caller *who, struct http_request *req)
 
 static bool is_reader_full(const struct caller *c, const struct route *r)
 {
-	if (c->kind == CALLER_COUNTER)
-		return db_queued(reader_for(c)) >= COUNTER_READS_MAX;
 	return (r->rights != 0 || c->is_costly) && !has_admin_token(c) &&
 	       db_queued(reader_for(c)) >= READS_MAX;
 }

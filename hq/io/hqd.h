@@ -386,6 +386,7 @@ struct hqd {
 	struct db *
 		decisions; /* proposals and ticks, whose commits wait for the disk or the standby */
 	struct db *user_readers[HQ_READERS]; /* reads for a user: see api_reader() */
+	struct db *counter_reader; /* the same for counters, so that neither waits for the other */
 	struct db *actions; /* writes the audit log */
 	struct db *finance; /* writes what is known of days and bills, one change at a time */
 	struct link_context *links;

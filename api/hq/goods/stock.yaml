@@ -55,7 +55,7 @@ paths:
       operationId: listStockMovements
       tags: [Reports]
       summary: List deliveries, counts, write-offs and what was taken off or on sale, newest first
-      description: For a counter, each `value` is null and each sum of values is 0.
+      description: A counter cannot give `from`. It gets null for each `value`, and 0 for each sum of values.
       x-rights: [stores]
       x-flags: [regional, costly, summed]
       x-counter: stock

@@ -171,6 +171,9 @@ void call_find_movements(struct call *c)
 	if (is_of_orders && !call_has(c, "sku"))
 		call_refuse(c, CODE_BAD_VALUE, "action", "查询此类变动须同时给出商品编码",
 			    "needs an SKU");
+	else if (call_text(c, "caller_store") != NULL && call_has(c, "from"))
+		call_refuse(c, CODE_BAD_VALUE, "from", "收银台每次只能查询 30 天，请只给出 to",
+			    "a counter lists 30 days, so give only `to`");
 	else
 		call_query_row(c, via_reader, STATEMENT(stock_scope), on_movement_scope);
 }

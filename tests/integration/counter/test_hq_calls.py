@@ -90,6 +90,7 @@ class Product(CallsCase):
                          [("0101", 3000, "王芳", None)])
         self.assertEqual((page["delivered_value"], page["coverage"]["stores"]), (0, 1))
         self.assertEqual(refusal(self.manager, "GET", f"{MOVEMENTS}?store={other.host['store']}"), (404, "not_found"))
+        self.assertEqual(refusal(self.manager, "GET", f"{MOVEMENTS}?from=2020-01-01"), (400, "bad_value"))
         self.assertEqual(sorted(m["value"] for m in self.at_hq(MOVEMENTS)["items"]), [2400, 4000])
 
     @pytest.mark.slow
@@ -337,15 +338,15 @@ class Hostile(ExtraCallsCase):
         self.assertEqual((refused, search.IsInitialized()), ({429}, True))
         self.assertEqual({thief.answer(want).status for want in wants[:OPEN_MAX]}, {200})
 
-    def test_counters_cannot_fill_the_queue_of_the_users_reports(self):
-        thieves = [self.thief(code) for code in ("0102", "0104", "0105")]
+    def test_the_calls_of_a_host_delay_no_user_s_report(self):
+        thief, token = self.thief("0104"), self.chain.tribctl("user", "add", "lin", "--role", "finance")["token"]
 
         with self.chain.locked("trib.stock_note"):
-            calls = {thief.start(path=MOVEMENTS): thief for thief in thieves for _ in range(OPEN_MAX)}
-            first = wait_until(lambda: [end.want for end in list(self.relay.ends) if end.want in calls])[0]
+            wants = [thief.start(path=MOVEMENTS) for _ in range(OPEN_MAX)]
+            self.wait_for_a_lock("trib.stock_note")
+            status = http(f"{self.chain.hq()['url']}/v1/quotas", token=token)[0]
 
-        self.assertEqual(calls[first].answer(first).status, 503)
-        self.assertEqual({thief.answer(want).status for want, thief in calls.items()}, {200, 503})
+        self.assertEqual((status, {thief.answer(want).status for want in wants}), (200, {200}))
 
     def test_a_wrong_ticket_is_refused_while_a_call_is_open(self):
         thief = self.thief("0104")

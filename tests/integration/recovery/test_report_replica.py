@@ -16,6 +16,7 @@ import time
 import pytest
 
 import sheets
+from counter_case import CounterCase
 from harness import http, wait_until
 from hq_case import HqCase
 from prometheus import Metrics
@@ -236,3 +237,19 @@ class Foreign(ReplicaCase):
         self.replica.ask("SELECT pg_promote()")
         self.wait_for("replica_no_standby")
         self.check_primary()
+
+
+@pytest.mark.extended
+class Counters(CounterCase):
+    def test_a_counter_does_not_join_the_users_queue_on_the_replica(self):
+        hq, path, replica = self.chain.hq(), "/v1/stock/movements", Replica(self.chain)
+        self.addCleanup(replica.kill)
+        self.chain.restart_with(hq, f"postgres_reports = host={replica.sockets} port=5433")
+        wait_until(lambda: "Trib-As-Of" in http(hq["url"] + path, token=hq["token"])[1], every=0.2)
+        self.chain.wait_at_rest()
+        last_query = "SELECT max(query_start) FROM pg_stat_activity WHERE application_name = 'trib-hq reports'"
+        before = replica.ask(last_query)
+
+        self.manager.expect(200, "POST hq-calls", {"method": "GET", "path": path})
+
+        self.assertEqual((bool(before), replica.ask(last_query)), (True, before))
