@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -91,21 +92,69 @@ static char *read_file(const char *dir, const struct console_copy *copy, const c
 }
 
 /* The name of such a file identifies its content. */
-static bool is_immutable(const struct http_request *req)
+static bool is_immutable(const char *path)
 {
-	return is_below(http_path(req), ASSETS) || is_below(http_path(req), VENDOR);
+	return is_below(path, ASSETS) || is_below(path, VENDOR);
 }
 
-/* Takes `bytes`, which an immutable file's 304 does not need. Such a file is too large to hash for each request. The
- * ETag of another is its hash: two versions of a page have the same size, and a package may give them the same time. */
-static void reply_file(struct http_request *req, const char *type, char *bytes, size_t len)
+/* A file that is being sent. The answers with an immutable file share it. These files are large, and anyone may ask for
+ * one on each connection without reading it. */
+struct open_file {
+	LIST_ENTRY(open_file) in_all;
+	unsigned n_users;
+	char *path, *bytes; /* owned */
+	size_t len;
+};
+
+static LIST_HEAD(, open_file) open_files;
+
+/* The caller calls file_release(). NULL: as read_file(). */
+static struct open_file *file_acquire(const char *dir, const struct console_copy *copy,
+				      const char *path)
+{
+	struct open_file *f;
+	char *bytes;
+	size_t len;
+
+	LIST_FOREACH(f, &open_files, in_all)
+	{
+		if (is_immutable(path) && strcmp(f->path, path) == 0) {
+			f->n_users++;
+			return f;
+		}
+	}
+	bytes = read_file(dir, copy, path, &len);
+	if (bytes == NULL)
+		return NULL;
+	f = xmalloc(sizeof(*f));
+	*f = (struct open_file){ .n_users = 1, .path = xstrdup(path), .bytes = bytes, .len = len };
+	LIST_INSERT_HEAD(&open_files, f, in_all);
+	return f;
+}
+
+static void file_release(void *file)
+{
+	struct open_file *f = file;
+
+	if (--f->n_users > 0)
+		return;
+	LIST_REMOVE(f, in_all);
+	free(f->path);
+	free(f->bytes);
+	free(f);
+}
+
+/* Takes f, which an immutable file's 304 does not need. Such a file is too large to hash for each request. The ETag of
+ * another is its hash: two versions of a page have the same size, and a package may give them the same time. */
+static void reply_file(struct http_request *req, const char *type, struct open_file *f)
 {
 	const char *known = http_header(req, "If-None-Match");
 	uint8_t hash[crypto_generichash_BYTES_MIN];
 	char hex[2 * sizeof(hash) + 1], tag[sizeof(hex) + 2] = IMMUTABLE_TAG;
+	bool may_change = !is_immutable(http_path(req));
 
-	if (!is_immutable(req)) {
-		crypto_generichash(hash, sizeof(hash), (const uint8_t *)bytes, len, NULL, 0);
+	if (may_change) {
+		crypto_generichash(hash, sizeof(hash), (const uint8_t *)f->bytes, f->len, NULL, 0);
 		snprintf(tag, sizeof(tag), "\"%s\"",
 			 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)));
 	}
@@ -113,13 +162,14 @@ static void reply_file(struct http_request *req, const char *type, char *bytes, 
 	http_reply_header(req, "ETag", tag);
 	http_reply_header(req, "Vary", "Accept-Encoding");
 	http_reply_header(req, "Cache-Control",
-			  is_immutable(req) ? "public, max-age=31536000, immutable" : "no-cache");
-	if (known != NULL && strcmp(known, tag) == 0) {
-		free(bytes);
-		http_reply_take(req, 304, NULL, 0);
-	} else {
-		http_reply_take(req, 200, bytes, len);
+			  may_change ? "no-cache" : "public, max-age=31536000, immutable");
+	if (known == NULL || strcmp(known, tag) != 0) {
+		http_reply_borrow(req, f->bytes, f->len, file_release, f);
+		return;
 	}
+	if (f != NULL)
+		file_release(f);
+	http_reply_take(req, 304, NULL, 0);
 }
 
 static void serve(const char *dir, const struct console_copy *copy, const char *path,
@@ -127,23 +177,23 @@ static void serve(const char *dir, const struct console_copy *copy, const char *
 {
 	const char *type = type_of(path), *accepted = http_header(req, "Accept-Encoding");
 	const char *known = http_header(req, "If-None-Match");
-	char packed[PATH_MAX], *bytes = NULL;
-	size_t len = 0;
+	struct open_file *f = NULL;
+	char packed[PATH_MAX];
 
-	if (type != NULL && is_immutable(req) && known != NULL &&
+	if (type != NULL && is_immutable(http_path(req)) && known != NULL &&
 	    strcmp(known, IMMUTABLE_TAG) == 0) {
-		reply_file(req, type, NULL, 0);
+		reply_file(req, type, NULL);
 		return;
 	}
 	if (type != NULL && accepted != NULL && strstr(accepted, "gzip") != NULL &&
 	    snprintf(packed, sizeof(packed), "%s.gz", path) < (int)sizeof(packed))
-		bytes = read_file(dir, copy, packed, &len);
-	if (bytes != NULL)
+		f = file_acquire(dir, copy, packed);
+	if (f != NULL)
 		http_reply_header(req, "Content-Encoding", "gzip");
 	else if (type != NULL)
-		bytes = read_file(dir, copy, path, &len);
-	if (bytes != NULL)
-		reply_file(req, type, bytes, len);
+		f = file_acquire(dir, copy, path);
+	if (f != NULL)
+		reply_file(req, type, f);
 	else
 		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
 }

@@ -168,6 +168,19 @@ void http_reply_take(struct http_request *req, int status, char *body, size_t le
 	send_response(req, status, response, len);
 }
 
+void http_reply_borrow(struct http_request *req, const char *body, size_t len,
+		       void (*release)(void *ctx), void *ctx)
+{
+	struct MHD_Response *response;
+
+	announce(req, MHD_HTTP_OK, body, len);
+	response = MHD_create_response_from_buffer_with_free_callback_cls(len, (void *)body,
+									  release, ctx);
+	if (response == NULL)
+		release(ctx);
+	send_response(req, MHD_HTTP_OK, response, len);
+}
+
 void http_reply_file(struct http_request *req, int fd, size_t len)
 {
 	struct MHD_Response *response;

@@ -196,6 +196,10 @@ void http_reply(struct http_request *req, int status, const char *body, size_t l
 /* The same, but takes a malloc'ed body. */
 void http_reply_take(struct http_request *req, int status, char *body, size_t len);
 
+/* Answer 200 with a body that is borrowed until the server calls release(ctx), which it does once. */
+void http_reply_borrow(struct http_request *req, const char *body, size_t len,
+		       void (*release)(void *ctx), void *ctx);
+
 /* Answer 200 with the first len bytes of a regular file, and take its descriptor. The client has a
  * further second to read each 32 KiB. on_reply is shown an empty body. */
 void http_reply_file(struct http_request *req, int fd, size_t len);

@@ -8,8 +8,10 @@ import json
 import pathlib
 import re
 import shutil
+import socket
 import subprocess
 import unittest
+import urllib.parse
 import urllib.request
 
 import pytest
@@ -42,6 +44,11 @@ def get(url, **headers):
 def files_of(url):
     """The paths that the page at this server names."""
     return re.findall(r'"(/(?:assets|vendor)/[^"]+)"', get(url + "/")[1].decode())
+
+
+def private_bytes(node):
+    status = pathlib.Path(f"/proc/{node['pid']}/status").read_text("ascii")
+    return 1024 * int(re.search(r"RssAnon:\s*(\d+)", status)[1])
 
 
 @pytest.mark.slow
@@ -105,6 +112,22 @@ class Visits(unittest.TestCase):
             self.assertIn("immutable", headers["Cache-Control"])
             self.assertEqual(source_map["sourcesContent"][source_map["sources"].index(f"/{site}/src/main.js")],
                              pathlib.Path(TOP, site, "src/main.js").read_text("utf-8"))
+
+    def test_connections_that_do_not_read_a_large_file_share_its_memory(self):
+        host = self.chain.store("0101")
+        path, = (path + ".map" for path in files_of(host["url"]) if "/main-" in path)
+        address, size, before = urllib.parse.urlsplit(host["url"]), len(get(host["url"] + path)[1]), private_bytes(host)
+
+        for _ in range(100):
+            client = self.enterContext(socket.socket())
+            client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)  # or the kernel buffers the whole file
+            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
+            client.settimeout(60)
+            client.connect((address.hostname, address.port))
+            client.sendall(f"GET {path} HTTP/1.1\r\nHost: {address.netloc}\r\n\r\n".encode())
+            self.assertEqual(client.recv(12), b"HTTP/1.1 200")
+
+        self.assertLess(private_bytes(host) - before, 20 * size)
 
 
 @pytest.mark.extended
