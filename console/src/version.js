@@ -2,11 +2,17 @@
 // which ends all sessions. So the console and the counter need to ask only at a sign-in.
 const TIMEOUT_MS = 2000
 
-/* True if the server's page names another bundle than the one that runs here. False if the server does not answer. */
+/* The addresses of the scripts and style sheets that this page's HTML names. */
+const files = [...document.querySelectorAll('script[src^="/"], link[href^="/"]')].map(
+  tag => tag.getAttribute('src') ?? tag.getAttribute('href'),
+)
+
+/* True if the server's page names other files than this one. False if the server does not answer. */
 export async function isOutdated() {
   try {
     const response = await fetch('/', { signal: AbortSignal.timeout(TIMEOUT_MS) })
-    return response.ok && !(await response.text()).includes(new URL(import.meta.url).pathname)
+    const page = await response.text()
+    return response.ok && !files.every(file => page.includes(file))
   } catch {
     return false
   }

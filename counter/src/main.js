@@ -32,8 +32,10 @@ const wouldLoseWork = () => hasUnsavedOrder() || hasOpenCheckIn() || hasWaitingA
 async function reloadIfOutdated() {
   if (!mayBeOutdated || wouldLoseWork()) return
   checks++
-  if ((await isOutdated()) && !wouldLoseWork()) location.reload()
-  else checks--
+  if ((await isOutdated()) && !wouldLoseWork()) {
+    location.reload()
+    setTimeout(() => checks--, POLL_MS) // the user may stop the reload, for example by Esc
+  } else checks--
 }
 
 async function readWork() {
@@ -87,6 +89,11 @@ function App() {
 }
 
 watch(() => employee.value?.staff, begin)
+// The browser suspends the polls of a hidden tab, which may so have missed the sign-in after an upgrade.
+document.addEventListener('visibilitychange', () => {
+  mayBeOutdated = true
+  if (!document.hidden && isReady.value) reloadIfOutdated()
+})
 watch(isReady, is => is && showOwnDraft())
 watch(language, () => (document.title = t('百川 · 收银', 'Tributary · counter')), { immediate: true })
 createApp(App).mount('#app')

@@ -3,6 +3,7 @@
 // No money moves, so a check-in has no draft. A second attempt after a lost answer has the same order number.
 import { call, clock, errorInWords, mistake, randomId, refusal } from '../api.js'
 import { articleName, articleOfSku } from '../catalog.js'
+import { UNSETTLED } from '../drafts.js'
 import { beep } from '../keys.js'
 import { withApproval } from '../parts/approval.js'
 import { Button } from '../parts/controls.js'
@@ -24,7 +25,7 @@ export const checkedIn = ref(null)
 
 export const dismissCheckIn = () => (checkedIn.value = null)
 
-/* The order numbers of the attempts that have not succeeded. */
+/* The order numbers of the attempts whose outcome is unknown. */
 const numbers = new Map()
 
 /* True if an attempt of today may have been booked, so that its number must not be forgotten. */
@@ -41,11 +42,17 @@ export const mayCheckIn = () => isIdle() && included().length > 0
 
 async function send({ account }, sku) {
   const key = JSON.stringify([account, sku, health.value.business_day])
-  if (!numbers.has(key)) numbers.set(key, randomId())
+  const isFirst = !numbers.has(key)
+  if (isFirst) numbers.set(key, randomId())
   const body = { order_no: numbers.get(key), account, check_in: sku }
-  const answer = await withApproval(approval => call('POST', '/sales', { ...body, approval }, { timeoutMs: 14_000 }))
-  numbers.delete(key)
-  return answer
+  try {
+    const answer = await withApproval(approval => call('POST', '/sales', { ...body, approval }, { timeoutMs: 14_000 }))
+    numbers.delete(key)
+    return answer
+  } catch (error) {
+    if (isFirst && !UNSETTLED.includes(error.code)) numbers.delete(key)
+    throw error
+  }
 }
 
 /* After a refusal the member stays in the order, to buy a membership or a single visit. */

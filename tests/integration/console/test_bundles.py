@@ -166,6 +166,18 @@ class Upgrade(PageCase):
     def name_of_cash(self, page):
         return page._until_done(lambda: page.js(NAME_OF_CASH), "a page that has started")
 
+    def member_for_a_year(self):
+        """The card of a member who may check in twice a day."""
+        card = self.member()
+        self.till("POST sales", {"order_no": f"Y{card}", "card_no": card, "membership": "year",
+                                 "tenders": [{"type": "cash", "amount": 366000}]})
+        return card
+
+    def check_in(self, card, outcome):
+        self.page.scan(card)
+        self.page.press(" ")
+        self.page.see(outcome, ".check-in")
+
     def test_hq_serves_its_own_page_until_it_is_restarted(self):
         self.console.begin_anew()
         old_name, old_files = self.name_of_cash(self.console), files_of(self.url)
@@ -238,22 +250,51 @@ class Upgrade(PageCase):
         self.assertEqual(self.name_of_cash(self.page), old_name)
 
     def test_a_check_in_whose_answer_was_lost_is_booked_once_across_an_upgrade(self):
-        card = self.member()
-        self.till("POST sales", {"order_no": f"Y{card}", "card_no": card, "membership": "year",
-                                 "tenders": [{"type": "cash", "amount": 366000}]})
+        card = self.member_for_a_year()
         self.page.lose("POST /v1/sales", "answer")
-        self.page.scan(card)
-        self.page.press(" ")
-        self.page.see("does not answer", ".check-in")
+        self.check_in(card, "does not answer")
 
         self.install("counter", "9.0.6")
         self.restart(self.host)
         self.sign_in("周敏")
-        self.page.scan(card)
-        self.page.press(" ")
+        self.check_in(card, "Checked in")
 
-        self.page.see("Checked in", ".check-in")
         self.assertEqual(len(self.sales(card)), 2)  # the membership, and one visit
+
+    def test_a_refused_check_in_does_not_keep_the_old_version(self):
+        card = self.member_for_a_year()
+        for outcome in "Checked in", "Checked in", "Not checked in":
+            self.check_in(card, outcome)
+            self.page.click(None, ".check-in button")
+
+        self.install("counter", "9.0.7")
+        self.restart(self.host)
+        self.sign_in("周敏")
+
+        wait_until(lambda: self.name_of_cash(self.page) == "9.0.7", what="the new version")
+        self.page.wait_for(".frame")
+
+    def test_a_counter_whose_tab_is_shown_again_takes_a_version_that_differs_only_in_a_style_sheet(self):
+        index = self.pages / "counter/index.html"
+        old, = (path for path in files_of(self.host["url"]) if path.endswith(".css"))
+        shutil.copy(self.pages / f"counter{old}", self.pages / "counter/assets/new.css")
+        index.write_text(index.read_text("utf-8").replace(old, "/assets/new.css"), "utf-8")
+
+        self.page.js("document.dispatchEvent(new Event('visibilitychange'))")
+
+        self.page.wait_for_answer("return document.querySelector('[href$=\"new.css\"]') && probe")
+        self.page.wait_for(".frame")
+
+    def test_a_counter_opens_although_its_reload_was_stopped(self):
+        old_name = self.name_of_cash(self.page)
+        self.addCleanup(self.page.reload)
+        self.page.js("navigation.onnavigate = event => event.navigationType === 'reload' && event.preventDefault()")
+
+        self.install("counter", "9.0.8")
+        self.restart(self.host)
+        self.sign_in("周敏")
+
+        self.assertEqual(self.name_of_cash(self.page), old_name)
 
     def test_a_counter_is_not_reloaded_while_the_host_lacks_its_order(self):
         old_name = self.name_of_cash(self.page)
