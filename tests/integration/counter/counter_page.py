@@ -13,7 +13,7 @@ DESKTOP, HANDHELD = (1366, 768), (360, 720)
 CLICKABLE = "button, button > span, a"  # a button's own text may end with its key
 TYPIST_S, SCANNER_S = 0.2, 0.004
 NAMED = {"Enter": 13, "Escape": 27, "Tab": 9, "ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40,
-         "Backspace": 8, "Delete": 46, **{f"F{n}": 111 + n for n in range(1, 11)}}
+         "Backspace": 8, "Delete": 46, "PageDown": 34, **{f"F{n}": 111 + n for n in range(1, 11)}}
 SIGNS = {" ": "Space", ".": "Period", "-": "Minus", "+": "NumpadAdd", "*": "NumpadMultiply", "/": "Slash"}
 CONTROL, SHIFT = 2, 8
 # Sets how the device prints, and keeps the texts of each receipt in `papers`.

@@ -99,25 +99,33 @@ class StockPage(PageCase):
 
     def test_the_recent_movements_come_from_hq_and_say_so_while_it_is_unreachable(self):
         page = self.page
-        self.manager.expect(201, "POST stock", {"order_no": self.number(), "action": "write_off", "reason": "受潮",
-                                                "lines": [{"sku": "A1", "qty": 2000}]})
+        txn = self.manager.expect(201, "POST stock", {"order_no": self.number(), "action": "write_off",
+                                                      "reason": "受潮", "lines": [{"sku": "A1", "qty": 2000}]})["txn"]
         self.manager.expect(201, "POST stock", {"order_no": self.number(), "action": "count",
-                                                "lines": [{"sku": f"A{i}", "qty": 7000} for i in range(2, 12)]})
+                                                "lines": [{"sku": f"A{i}", "qty": 0} for i in range(20, 70)]})
         self.chain.wait_at_rest(with_reports=True)
         page.resize(HANDHELD)
         page.tap("Levels")
 
         page.tap("Recent movements")
 
-        page.see("Write-off · 受潮", ".movements")
-        page.see("王芳", ".movements")
+        page.see("No difference", ".movements")
+        self.assertEqual(len(page.texts(".movements li")), 50)
         page.look("stock-movements")
+        page.press("PageDown")
+        page.wait_for_answer("return document.querySelector('.movements').scrollTop > 0")
+        page.tap("Show earlier ones")
+        page.see("Write-off · 受潮", ".movements")
+        page.see(f"王芳 · {txn}", ".movements")
         page.tap("Back")
         with self.chain.offline(self.host):
             page.press("F7")
             page.see("HQ cannot be reached", "dialog")
             page.look("stock-movements-offline")
-            page.tap("Back")
+        self.chain.wait_at_rest()
+        page.tap("Try again")
+        page.see("No difference", ".movements")
+        page.tap("Back")
 
     def publish(self, rows):
         """Replace the catalog for this test by an owner's file."""
