@@ -15,7 +15,7 @@ import { reportVoid } from './payments/slip.js'
 import { sendVoid } from './payments/unused.js'
 import { asTender, isRecorded, isUnused, readPayments, storePayments } from './payments/wallets.js'
 import { isQueued } from './queued/words.js'
-import { session } from './session.js'
+import { SERVING, may, session } from './session.js'
 import { go, html, money, reactive, said, shallowReactive, shallowRef, t } from './shared.js'
 import { withShift } from './shift/actions.js'
 
@@ -521,6 +521,8 @@ export function createSlot({
     return list => {
       const { order } = slot
       if (before !== begun) return
+      // The host refuses to show this employee a customer's order. Its draft waits for the next cashier.
+      if (verb !== 'stock' && !SERVING.some(may)) return
       if (order.isUnsaved) return slot.save()
       if (order.rev > 0)
         return inTurn(() =>

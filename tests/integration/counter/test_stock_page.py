@@ -4,6 +4,7 @@ TRIB_COUNTER_ARTICLES=20000 runs it with a full catalog."""
 
 import pytest
 
+from counter_case import PIN
 from counter_page import DESKTOP, HANDHELD
 from counter_page_case import CATALOG, CUP, LONG_NAME, TEA, PageCase
 from harness import wait_until
@@ -126,6 +127,23 @@ class StockPage(PageCase):
         page.tap("Try again")
         page.see("No difference", ".movements")
         page.tap("Back")
+
+    def test_an_employee_with_only_the_stock_right_signs_in_at_a_lane_that_shows_a_sale_s_result(self):
+        page = self.page
+        self.chain.staff("add", "0101", "7", "--name", "孙丽", "--rights", "stock")
+        self.manager.expect(200, "PUT staff/7/pin", {"pin": PIN})
+        page.click("Sell")
+        self.to_payment(self.member(), "7700000000074")
+        page.press("Enter")
+        page.wait_for(".paid")
+
+        page.click("Lock")
+        self.sign_in("孙丽")
+        page.wait_for(".levels")
+        page.click("Lock")
+        self.sign_in("周敏")
+
+        self.next_sale()  # the result has waited for a cashier
 
     def publish(self, rows):
         """Replace the catalog for this test by an owner's file."""
