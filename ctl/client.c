@@ -241,6 +241,8 @@ static void report_error(const struct service *s, const char *path, const json_t
 		    s->url, (int)strcspn(path, "?"), path, target_name(s->target), code);
 		return;
 	}
+	if (param != NULL && param[0] == '\0') /* the whole body */
+		param = NULL;
 	if (param != NULL && strcmp(param, "card_last4") == 0)
 		param = "--last4";
 	if (detail != NULL && english != NULL && strcmp(detail, english) == 0)

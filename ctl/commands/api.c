@@ -11,6 +11,7 @@
 #include "ctl/text.h"
 
 #define BODY_MAX_BYTES ((size_t)64 << 20)
+#define BOM "\xEF\xBB\xBF" /* editors on Windows begin a file with it */
 
 /* Percent-encode what a URL cannot have, such as the spaces and Chinese of a search. False: it is too long. */
 static bool encode_path(const char *path, char ret[PATH_BYTES])
@@ -28,16 +29,21 @@ static bool encode_path(const char *path, char ret[PATH_BYTES])
 /* Returns a new reference, or NULL after an error message. */
 static json_t *read_body(const char *file)
 {
-	size_t len;
+	size_t len, skipped;
 	char *text = input_read(file, BODY_MAX_BYTES, &len);
 	json_error_t error;
 	json_t *body;
 
 	if (text == NULL)
 		return NULL;
-	body = json_loadb(text, len, JSON_REJECT_DUPLICATES, &error);
+	skipped = strncmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0;
+	body = json_loadb(text + skipped, len - skipped, JSON_REJECT_DUPLICATES, &error);
 	free(text);
-	if (body == NULL)
+	if (body == NULL && json_error_code(&error) == json_error_invalid_utf8)
+		say(T("%s is not in UTF-8; save it in that encoding",
+		      "%s 不是 UTF-8 编码，请另存为 UTF-8"),
+		    file);
+	else if (body == NULL)
 		say(T("%s is not valid JSON, or has a key twice: line %d, column %d",
 		      "%s 不是有效的 JSON，或有重复的键：第 %d 行第 %d 列"),
 		    file, error.line, error.column);
@@ -66,9 +72,18 @@ static int api_call(struct ctl *ctl, const struct args *args)
 					       "PATH 须以 /v1/ 开头，且不超过 1000 字节"));
 	if (strcmp(method, "POST") != 0 &&
 	    (file != NULL || (strcmp(method, "GET") != 0 && strcmp(method, "DELETE") != 0)))
+		return say_usage(
+			args->name,
+			T("METHOD is GET, POST or DELETE, in capitals; only POST has a body",
+			  "METHOD 须为大写的 GET、POST 或 DELETE，且只有 POST 可带 --body"));
+	if (ctl->urls[TARGET_STORE] != NULL || ctl->urls[TARGET_RELAY] != NULL)
 		return say_usage(args->name,
-				 T("METHOD is GET, POST or DELETE; only POST has a body",
-				   "METHOD 须为 GET、POST 或 DELETE，且只有 POST 可带 --body"));
+				 T("it calls only HQ; put a filter into PATH, as in ?store=0101",
+				   "只能调用总部；筛选条件请写在 PATH 中，如 ?store=0101"));
+	if (ctl->format == FORMAT_CSV || ctl->format == FORMAT_XLSX)
+		return say_usage(args->name,
+				 T("it prints JSON; a spreadsheet has a PATH that ends in /export",
+				   "只输出 JSON；如需表格，请使用以 /export 结尾的 PATH"));
 	if (args_has(args, "all") && strcmp(method, "GET") != 0)
 		return say_usage(args->name, T("--all works only with GET", "--all 只能用于 GET"));
 	if (strstr(path, "/export") != NULL &&

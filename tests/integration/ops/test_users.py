@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import os
+import pathlib
 import subprocess
 
 import pytest
@@ -327,11 +328,21 @@ class AnyCall(HqCase):
         self.assertEqual(self.tribctl("zhao", "api", "/v1/stock?search=拿铁 #2&show=low")["items"], [])
         self.assertIn("show", self.tribctl("zhao", "api", "/v1/stock?search=拿铁 #2&show=few", status=1))
 
+    def test_a_body_may_have_a_byte_order_mark_and_another_encoding_is_named(self):
+        file = pathlib.Path(self.chain.dir, "body.json")
+
+        for encoding, text in ("utf-8-sig", "JSON object: not an object"), ("gbk", "not in UTF-8"):
+            file.write_text('["盘点"]', encoding)
+
+            self.assertIn(text, self.tribctl("lin", "api", "/v1/limits", "--body", str(file), status=1))
+
     def test_a_mistake_is_named(self):
         for words, status, text in ((["stores"], 2, "must begin with /v1/"),
                                     (["/v1/" + "x" * 2000], 2, "fit in 1,000 bytes"),
                                     (["/v1/stores", "--method", "PUT"], 2, "GET, POST or DELETE"),
                                     (["/v1/stores", "--method", "GET", "--body", "-"], 2, "only POST has a body"),
+                                    (["/v1/stock", "--store", "0201"], 2, "as in ?store="),
+                                    (["/v1/stock", "-o", "csv"], 2, "it prints JSON"),
                                     (["/v1/limits", "--all", "--body", "-"], 2, "only with GET"),
                                     (["/v1/limits", "--body", "-"], 1, "not valid JSON, or has a key twice: line 2"),
                                     (["/v1/stors?limit=1"], 1, "/v1/stors: that path is wrong")):
