@@ -280,8 +280,8 @@ struct http_request;
 	  "This store has had 1,023 hosts, which is the limit. Close it, and enrol it under a new code.") \
 	/* Stores */ \
 	X(HQ_ERROR_STAFF_EXISTS, 409, "staff_exists", \
-	  "本店已有这个工号。请换一个工号；如需修改该员工，请用 tribctl staff set。", \
-	  "This store has an employee with that number. Take another number, or use tribctl staff set.") \
+	  "本店已有这个工号。请换一个工号，或修改该员工。", \
+	  "This store has an employee with that number. Take another number, or change that employee.") \
 	X(HQ_ERROR_STAFF_FULL, 409, "staff_full", \
 	  "每家门店最多 150 名在职员工。请先停用已离职的员工。", \
 	  "A store has at most 150 employees. First disable those who have left.") \
