@@ -21,7 +21,7 @@ import { withShift } from './shift/actions.js'
 
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
-export const UNSETTLED = ['unreachable', 'order_in_progress', 'internal']
+const UNSETTLED = ['unreachable', 'order_in_progress', 'internal']
 const UNHEARD = ['unreachable', 'sign_in_required', 'staff_disabled', 'approval_required']
 
 const CHANGED = mistake(

@@ -3,7 +3,6 @@
 // No money moves, so a check-in has no draft. A second attempt after a lost answer has the same order number.
 import { call, clock, errorInWords, mistake, randomId, refusal } from '../api.js'
 import { articleName, articleOfSku } from '../catalog.js'
-import { UNSETTLED } from '../drafts.js'
 import { beep } from '../keys.js'
 import { withApproval } from '../parts/approval.js'
 import { Button } from '../parts/controls.js'
@@ -50,7 +49,8 @@ async function send({ account }, sku) {
     numbers.delete(key)
     return answer
   } catch (error) {
-    if (isFirst && !UNSETTLED.includes(error.code)) numbers.delete(key)
+    // Other errors prove nothing: if the agent has crashed, the browser itself may have sent the request again.
+    if (isFirst && error.type === 'refused') numbers.delete(key)
     throw error
   }
 }

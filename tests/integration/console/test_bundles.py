@@ -261,6 +261,17 @@ class Upgrade(PageCase):
 
         self.assertEqual(len(self.sales(card)), 2)  # the membership, and one visit
 
+    def test_a_check_in_that_the_browser_sends_again_to_a_restarted_agent_is_booked_once(self):
+        card = self.member_for_a_year()
+        self.page.lose("POST /v1/sales", "resent")
+        self.page.scan(card)
+        self.page.press(" ")
+
+        self.sign_in("周敏")
+        self.check_in(card, "Checked in")
+
+        self.assertEqual(len(self.sales(card)), 2)
+
     def test_a_refused_check_in_does_not_keep_the_old_version(self):
         card = self.member_for_a_year()
         for outcome in "Checked in", "Checked in", "Not checked in":
