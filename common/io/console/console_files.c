@@ -32,7 +32,7 @@ static const char unbuilt_page[] =
 	"<p lang=en>The console's libraries are not here yet. The sysadmin installs npm, and runs "
 	"<code>deploy/console.sh</code>. All else works without them.";
 
-/* NULL: CS1 forbids the path. No part of it may begin with a dot. */
+/* NULL: CS1 forbids the path. No part of it may begin with a dot, or be empty, so a file has one path. */
 static const char *type_of(const char *path)
 {
 	static const struct {
@@ -49,7 +49,7 @@ static const char *type_of(const char *path)
 	const char *ending = strrchr(path, '.');
 
 	if (path[0] != '/' || path[strspn(path, PATH_CHARACTERS)] != '\0' ||
-	    strstr(path, "/.") != NULL || ending == NULL)
+	    strstr(path, "/.") != NULL || strstr(path, "//") != NULL || ending == NULL)
 		return NULL;
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
 		if (strcmp(ending, types[i].ending) == 0)
@@ -102,7 +102,7 @@ static bool is_immutable(const char *path)
 struct open_file {
 	LIST_ENTRY(open_file) in_all;
 	unsigned n_users;
-	char *path, *bytes; /* owned */
+	char *dir, *path, *bytes; /* owned */
 	size_t len;
 };
 
@@ -118,7 +118,7 @@ static struct open_file *file_acquire(const char *dir, const struct console_copy
 
 	LIST_FOREACH(f, &open_files, in_all)
 	{
-		if (is_immutable(path) && strcmp(f->path, path) == 0) {
+		if (is_immutable(path) && strcmp(f->dir, dir) == 0 && strcmp(f->path, path) == 0) {
 			f->n_users++;
 			return f;
 		}
@@ -127,7 +127,9 @@ static struct open_file *file_acquire(const char *dir, const struct console_copy
 	if (bytes == NULL)
 		return NULL;
 	f = xmalloc(sizeof(*f));
-	*f = (struct open_file){ .n_users = 1, .path = xstrdup(path), .bytes = bytes, .len = len };
+	*f = (struct open_file){
+		.n_users = 1, .dir = xstrdup(dir), .path = xstrdup(path), .bytes = bytes, .len = len
+	};
 	LIST_INSERT_HEAD(&open_files, f, in_all);
 	return f;
 }
@@ -139,6 +141,7 @@ static void file_release(void *file)
 	if (--f->n_users > 0)
 		return;
 	LIST_REMOVE(f, in_all);
+	free(f->dir);
 	free(f->path);
 	free(f->bytes);
 	free(f);

@@ -128,6 +128,7 @@ class Visits(unittest.TestCase):
             self.assertEqual(client.recv(12), b"HTTP/1.1 200")
 
         self.assertLess(private_bytes(host) - before, 20 * size)
+        self.assertEqual(http(host["url"] + path.replace("/main", "//main"))[0], 404)  # that would be another copy
 
 
 @pytest.mark.extended
