@@ -62,6 +62,7 @@ static int api_call(struct ctl *ctl, const struct args *args)
 {
 	const char *file = args_value(args, "body"), *method = args_value(args, "method");
 	json_t *body = NULL, *answer = NULL;
+	bool is_export = strstr(args->positions[0], "/export") != NULL;
 	char path[PATH_BYTES];
 	int r;
 
@@ -80,14 +81,13 @@ static int api_call(struct ctl *ctl, const struct args *args)
 		return say_usage(args->name,
 				 T("it calls only HQ; put a filter into PATH, as in ?store=0101",
 				   "只能调用总部；筛选条件请写在 PATH 中，如 ?store=0101"));
-	if (ctl->format == FORMAT_CSV || ctl->format == FORMAT_XLSX)
+	if (ctl->format == FORMAT_CSV || (ctl->format == FORMAT_XLSX && !is_export))
 		return say_usage(args->name,
-				 T("it prints JSON; a spreadsheet has a PATH that ends in /export",
-				   "只输出 JSON；如需表格，请使用以 /export 结尾的 PATH"));
+				 T("it prints JSON, or XLSX if PATH ends in /export; leave out -o",
+				   "只输出 JSON；PATH 以 /export 结尾时输出 XLSX。请去掉 -o"));
 	if (args_has(args, "all") && strcmp(method, "GET") != 0)
 		return say_usage(args->name, T("--all works only with GET", "--all 只能用于 GET"));
-	if (strstr(path, "/export") != NULL &&
-	    isatty(STDOUT_FILENO)) /* it may use up an approval */
+	if (is_export && isatty(STDOUT_FILENO)) /* it may use up an approval */
 		return say_usage(args->name, T("send an export to a file: add > FILE",
 					       "导出内容请写入文件：在命令后加上 > 文件名"));
 	if (file != NULL && (body = read_body(file)) == NULL)

@@ -302,15 +302,15 @@ class AnyCall(HqCase):
         self.assertEqual(len(self.tribctl("zhao", "api", "/v1/today?limit=1", "--all")["stores"]), 2)
 
     def test_an_export_goes_to_a_file_and_not_to_a_terminal(self):
-        def export(stdout):
+        def export(stdout, *options):
             return subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "api",
-                                   "/v1/stock/export"], stdout=stdout, stderr=subprocess.PIPE, check=False,
-                                  env={"TRIB_TOKEN": self.tokens["zhao"]})
+                                   "/v1/stock/export", *options], stdout=stdout, stderr=subprocess.PIPE,
+                                  check=False, env={"TRIB_TOKEN": self.tokens["zhao"]})
         terminal = os.openpty()
         for end in terminal:
             self.addCleanup(os.close, end)
 
-        to_file, to_terminal = export(subprocess.PIPE), export(terminal[1])
+        to_file, to_terminal = export(subprocess.PIPE, "-o", "xlsx"), export(terminal[1])
 
         self.assertEqual((to_file.returncode, to_file.stdout[:2]), (0, b"PK"))
         self.assertEqual((to_terminal.returncode, b"add > FILE" in to_terminal.stderr), (2, True))
