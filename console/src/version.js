@@ -1,5 +1,5 @@
 // Finds out whether the server was upgraded or rolled back since this page was loaded. Either restarts the daemon,
-// which ends all sessions. So the console and the counter need to ask only at a sign-in.
+// which ends all sessions. So a page needs to ask only at a sign-in, or if it may have missed one.
 const TIMEOUT_MS = 2000
 
 /* The addresses of the scripts and style sheets that this page's HTML names. */

@@ -71,6 +71,9 @@ export function showOwnDraft() {
   if (first) go(first.screen())
 }
 
+/* True if a screen shows an order or its result. */
+export const hasOrder = () => slots.some(slot => slot.screen())
+
 /* Whether the screen with this path shows the order. */
 export const isPresentOrder = (no, path) => slots.some(slot => slot.order.no === no && slot.screen() === path)
 

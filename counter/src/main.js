@@ -1,7 +1,7 @@
 // The counter's root: pairing, sign-in or the screens, and the poll that keeps all of them up to date.
 import { isHostDown, refusal } from './api.js'
 import { catalog, readCatalog } from './catalog.js'
-import { forgetOrders, hasUnsavedOrder, readDrafts, showOwnDraft } from './drafts.js'
+import { forgetOrders, hasOrder, hasUnsavedOrder, readDrafts, showOwnDraft } from './drafts.js'
 import { Dialogs, closeDialogs } from './parts/dialog.js'
 import { Banners, Menu } from './parts/frame.js'
 import { Notice, clearNotice } from './parts/notice.js'
@@ -11,7 +11,7 @@ import { Pair, SignIn } from './screens/sign-in.js'
 import { hasWaitingAppointment } from './sell/appointment.js'
 import { hasOpenCheckIn } from './sell/check-in.js'
 import { employee, health, readSession, session } from './session.js'
-import { createApp, html, isOutdated, language, ref, t, watch } from './shared.js'
+import { createApp, html, isOutdated, language, nextTick, ref, t, watch } from './shared.js'
 
 export * from './exports.js'
 
@@ -26,9 +26,12 @@ let mayBeOutdated = false
 /* Counts the checks of the version that are under way. No work begins, since a reload would break it off. */
 let checks = 0
 
-const wouldLoseWork = () => hasUnsavedOrder() || hasOpenCheckIn() || hasWaitingAppointment()
+/* A sign-in begins without an order or a dialog. Some dialogs are the only note of money to hand back. */
+const isIdle = () => !hasOrder() && !document.querySelector('dialog')
 
-/* Takes the host's version of the page after a sign-in, unless the page knows something that the host may not. */
+const wouldLoseWork = () => !isIdle() || hasUnsavedOrder() || hasOpenCheckIn() || hasWaitingAppointment()
+
+/* Takes the host's version of the page, unless the page knows something that the host may not. */
 async function reloadIfOutdated() {
   if (!mayBeOutdated || wouldLoseWork()) return
   checks++
@@ -69,7 +72,7 @@ async function begin(who, before) {
   closeDialogs()
   clearNotice()
   forgetOrders()
-  if (who) await reloadIfOutdated()
+  if (who) await nextTick().then(reloadIfOutdated)
   await readWork()
 }
 

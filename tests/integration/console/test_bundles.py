@@ -286,14 +286,24 @@ class Upgrade(PageCase):
         wait_until(lambda: self.name_of_cash(self.page) == "9.0.7", what="the new version")
         self.page.wait_for(".frame")
 
-    def test_a_counter_whose_tab_is_shown_again_takes_a_version_that_differs_only_in_a_style_sheet(self):
+    def test_an_idle_counter_whose_tab_is_shown_again_takes_a_version_with_only_another_style_sheet(self):
         index = self.pages / "counter/index.html"
         old, = (path for path in files_of(self.host["url"]) if path.endswith(".css"))
         shutil.copy(self.pages / f"counter{old}", self.pages / "counter/assets/new.css")
         index.write_text(index.read_text("utf-8").replace(old, "/assets/new.css"), "utf-8")
+        show_tab = """const before = probe.calls
+            document.dispatchEvent(new Event('visibilitychange'))
+            return probe.calls - before"""
 
-        self.page.js("document.dispatchEvent(new Event('visibilitychange'))")
+        self.page.scan(TEA)
+        self.page.see("Oolong tea", ".lines")
+        self.page.settle()
+        checks_during_work = self.page.js(show_tab)
+        self.discard()
+        self.page.settle()
+        checks_when_idle = self.page.js(show_tab)
 
+        self.assertEqual((checks_during_work, checks_when_idle), (0, 1))
         self.page.wait_for_answer("return document.querySelector('[href$=\"new.css\"]') && probe")
         self.page.wait_for(".frame")
 
