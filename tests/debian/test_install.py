@@ -104,7 +104,10 @@ class Debian12(first_chain.FirstChain):
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL):
             wait_until(lambda: f"half-installed {package}" in log.read_text(), 120, "dpkg is at work", 0.002)
             host.cut_power()
-        self.fails(host, command, "dpkg was interrupted")
+        self.repair(host, command, "dpkg was interrupted|No file name for")  # dpkg may just have unpacked all
+
+    def repair(self, host, command, message):
+        self.fails(host, command, message)
         host.run(guide("When it fails") + command)
         self.assertEqual(host.run("dpkg --audit; dpkg --verify tributary-store tributary-cli tributary-web")[1], "")
 
@@ -121,6 +124,8 @@ class Debian12(first_chain.FirstChain):
 
         for package in ("cli", "web", "store"):
             self.cut_power_and_repair(host, command, f"tributary-{package}")
+        host.run('cd "$(mktemp -d)" && apt download tributary-store && dpkg --unpack *.deb')
+        self.repair(host, command, "No file name for")
 
         self.assertEqual(counter.sign_in().sell(1000), 4000)
         self.prove(counter)
