@@ -78,7 +78,7 @@ class Product(CallsCase):
     def test_a_counter_lists_only_its_own_movements_and_without_their_values(self):
         other = self.new_counter()
         self.chain.publish_catalog(CATALOG, RULES)
-        wait_until(lambda: other.expect(200, "GET catalog")["articles"])
+        wait_until(lambda: "TEA" in [article["sku"] for article in other.expect(200, "GET catalog")["articles"]])
         for device, qty in (self.manager, 3000), (other, 5000):
             device.expect(201, "POST stock",
                           {"order_no": "D", "action": "delivery", "lines": [{"sku": "TEA", "qty": qty}]})
