@@ -333,6 +333,8 @@ static int db_migrate(struct ctl *ctl, const struct args *args)
 	r = migrations_load(args_value(args, "dir"), &m);
 	if (r == EXIT_OK)
 		r = migrate(ctl, pg, &m);
+	/* The server's process may outlive this one, and would make the next migration wait. */
+	PQclear(PQexec(pg, "SELECT pg_advisory_unlock_all()"));
 	PQfinish(pg);
 	migrations_finish(&m);
 	return r;
