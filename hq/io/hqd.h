@@ -147,6 +147,7 @@ struct hq_stream {
 		HQ_STATUS_REPORTING
 	} written;
 	int64_t linked_ms; /* when its relay last said that it is linked, by hq_mono_ms() */
+	int64_t closed_ms; /* likewise, that the host has closed its connection; 0: never */
 	uint8_t health_hash[32]; /* of the newest Health that it signed */
 	struct health_keys {
 		uint8_t sign_key[SIGN_KEY_BYTES]; /* the host's */
@@ -224,6 +225,7 @@ struct hq_region {
 	int64_t heard_ms; /* last_seen_ms by hq_mono_ms() */
 	int64_t damage_checksum; /* as in struct hq_stream */
 	int64_t up_ms; /* when its present connection began, by hq_mono_ms() */
+	bool is_closed; /* the relay has closed that connection */
 	int64_t clock_ms; /* what its relay's clock showed at clock_at_ms, by hq_mono_ms() */
 	int64_t clock_at_ms;
 	char listen_endpoint[ENDPOINT_MAX + 1], enroll_endpoint[ENDPOINT_MAX + 1];

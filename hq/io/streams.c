@@ -395,6 +395,14 @@ bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s)
 	return unheard_ms(r, s) > STORE_OVERDUE_MS || hq_mono_ms() - r->heard_ms > RELAY_OVERDUE_MS;
 }
 
+bool streams_is_closed(const struct hqd *h, const struct hq_stream *s)
+{
+	const struct hq_region *r = streams_find_region((struct hqd *)(uintptr_t)h, s->region);
+
+	return r == NULL || r->is_closed ||
+	       (s->closed_ms != 0 && s->closed_ms >= s->linked_ms && s->closed_ms >= s->heard_ms);
+}
+
 int64_t streams_verified_ms(const struct hqd *h)
 {
 	int64_t off_ms[HQ_MAX_REGIONS];

@@ -121,6 +121,9 @@ bool streams_is_reachable(const struct hqd *h, const struct hq_stream *s);
 /* True if the store's heartbeat is overdue. HQ may then lack the store's latest top-ups. */
 bool streams_is_overdue(const struct hqd *h, const struct hq_stream *s);
 
+/* True if the host or its relay has closed its connection, and has not linked since. */
+bool streams_is_closed(const struct hqd *h, const struct hq_stream *s);
+
 /* False while the books may lack something that HQ has already sent to others: see
  * hq/core/recovery.h. */
 static inline bool streams_may_decide(const struct hqd *h)

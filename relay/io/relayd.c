@@ -193,6 +193,7 @@ static int bind_stores(struct relayd *d)
 						     .on_message = relayd_on_store_message,
 						     .on_duplicate = relayd_on_duplicate,
 						     .on_writable = relayd_on_writable,
+						     .on_closed = relayd_on_store_closed,
 						     .ctx = d };
 	struct link_server_config enroll_config = { .endpoint = d->settings->enroll_listen,
 						    .max_message_bytes = LINK_ENROLL_MAX_BYTES };

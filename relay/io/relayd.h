@@ -218,6 +218,7 @@ void relayd_on_hq_up(void *ctx);
 void relayd_on_hq_message(void *ctx, const uint8_t *data, size_t len);
 void relayd_on_hq_down(void *ctx, enum link_end why);
 void relayd_on_writable(void *ctx);
+void relayd_on_store_closed(void *ctx, const char *user_id);
 void relayd_on_enroll_message(void *ctx, const struct link_peer *from, const uint8_t *data,
 			      size_t len);
 void relayd_on_enroll_reply(struct relayd *d, const Trib__V1__EnrollReply *reply);

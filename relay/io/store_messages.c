@@ -278,3 +278,23 @@ void relayd_on_store_message(void *ctx, const struct link_peer *from, const uint
 		on_body(d, p, e);
 	}
 }
+
+/* The core ends the link only after its timeout, because the host may be back in a moment. But HQ must stop its
+ * refills now (AV3). */
+void relayd_on_store_closed(void *ctx, const char *user_id)
+{
+	struct relayd *d = ctx;
+	const struct peer *p = peers_find_user(&d->peers, user_id);
+	Trib__V1__Stream stream = TRIB__V1__STREAM__INIT;
+	Trib__V1__Envelope e;
+
+	if (p == NULL || !p->is_listed || relay_hq(d->core) != RELAY_HQ_OPEN)
+		return;
+	stream.direction = TRIB__V1__DIRECTION__DOWN;
+	stream.node = p->node;
+	stream.incarnation = p->incarnation;
+	envelope_init(&e);
+	e.body_case = TRIB__V1__ENVELOPE__BODY_CLOSED;
+	e.closed = &stream;
+	relayd_send_to_hq(d, &e);
+}

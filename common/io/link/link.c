@@ -2,7 +2,9 @@
 #include "common/io/link/link_internal.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
@@ -84,4 +86,48 @@ void link_context_destroy(struct link_context *ctx)
 	while (ctx->zmq != NULL && zmq_ctx_term(ctx->zmq) != 0 && errno == EINTR)
 		;
 	free(ctx);
+}
+
+/* The queue has no limit, because libzmq's thread would block on a full one. */
+int link_open_monitor(struct link_context *ctx, void *socket, int events, void **ret)
+{
+	char name[64];
+
+	(void)snprintf(name, sizeof(name), "inproc://trib.monitor.%llu",
+		       (unsigned long long)++ctx->next_name);
+	if (zmq_socket_monitor(socket, name, events) != 0)
+		return ERR_IO;
+	*ret = zmq_socket(ctx->zmq, ZMQ_PAIR);
+	if (*ret == NULL || link_set_int(*ret, ZMQ_LINGER, 0) != 0 ||
+	    link_set_int(*ret, ZMQ_RCVHWM, 0) != 0 || zmq_connect(*ret, name) != 0)
+		return ERR_IO;
+	return 0;
+}
+
+/* An event is a frame with 16 bits of event and 32 of value, and one with the endpoint. */
+int link_take_event(void *monitor, unsigned *ret_event, uint32_t *ret_value)
+{
+	zmq_msg_t m;
+	uint16_t event = 0;
+	uint32_t value = 0;
+	bool has_more = true;
+	bool is_first = true;
+	int r = 0;
+
+	while (r == 0 && has_more) {
+		zmq_msg_init(&m);
+		r = link_recv(monitor, &m);
+		if (r == 0 && is_first && zmq_msg_size(&m) >= sizeof(event) + sizeof(value)) {
+			memcpy(&event, zmq_msg_data(&m), sizeof(event));
+			memcpy(&value, (char *)zmq_msg_data(&m) + sizeof(event), sizeof(value));
+		}
+		has_more = r == 0 && zmq_msg_more(&m) != 0;
+		is_first = false;
+		zmq_msg_close(&m);
+	}
+	if (r == 0) {
+		*ret_event = event;
+		*ret_value = value;
+	}
+	return r;
 }

@@ -88,6 +88,9 @@ struct link_server_handler {
 	/* Some sends found a full queue; try again now. Called about 10 ms after ERR_AGAIN, once
 	 * for all of them. May be NULL. */
 	void (*on_writable)(void *ctx);
+	/* The peer has closed the user id's newest connection. A cut line is not reported, and under load
+	 * a last message may still follow. May be NULL. */
+	void (*on_closed)(void *ctx, const char *user_id);
 	void *ctx;
 };
 

@@ -150,17 +150,8 @@ static int open_monitor(struct link_client *c)
 			 ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
 			 ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH |
 			 ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CLOSED;
-	char name[64];
 
-	(void)snprintf(name, sizeof(name), "inproc://trib.monitor.%llu",
-		       (unsigned long long)++c->ctx->next_name);
-	if (zmq_socket_monitor(c->dealer, name, mask) != 0)
-		return ERR_IO;
-	c->monitor = zmq_socket(c->ctx->zmq, ZMQ_PAIR);
-	if (c->monitor == NULL || link_set_int(c->monitor, ZMQ_LINGER, 0) != 0 ||
-	    zmq_connect(c->monitor, name) != 0)
-		return ERR_IO;
-	return 0;
+	return link_open_monitor(c->ctx, c->dealer, mask, &c->monitor);
 }
 
 static void on_data(void *arg);
@@ -389,34 +380,6 @@ static void on_event(struct link_client *c, unsigned event, unsigned value)
 	}
 }
 
-/* Receive one event: a frame with 16 bits of event and 32 of value, and one with the endpoint. */
-static int take_event(void *monitor, unsigned *ret_event, uint32_t *ret_value)
-{
-	zmq_msg_t m;
-	uint16_t event = 0;
-	uint32_t value = 0;
-	bool has_more = true;
-	bool is_first = true;
-	int r = 0;
-
-	while (r == 0 && has_more) {
-		zmq_msg_init(&m);
-		r = link_recv(monitor, &m);
-		if (r == 0 && is_first && zmq_msg_size(&m) >= sizeof(event) + sizeof(value)) {
-			memcpy(&event, zmq_msg_data(&m), sizeof(event));
-			memcpy(&value, (char *)zmq_msg_data(&m) + sizeof(event), sizeof(value));
-		}
-		has_more = r == 0 && zmq_msg_more(&m) != 0;
-		is_first = false;
-		zmq_msg_close(&m);
-	}
-	if (r == 0) {
-		*ret_event = event;
-		*ret_value = value;
-	}
-	return r;
-}
-
 static void on_monitor(void *arg)
 {
 	struct link_client *c = arg;
@@ -428,7 +391,7 @@ static void on_monitor(void *arg)
 
 	link_pump_touch(&c->monitor_pump);
 	while (budget-- > 0 && c->monitor == monitor && c->stats.attempts == attempt &&
-	       take_event(monitor, &event, &value) == 0)
+	       link_take_event(monitor, &event, &value) == 0)
 		on_event(c, event, value);
 }
 

@@ -83,6 +83,12 @@ int link_send_frame(void *socket, const void *data, size_t len, int flags); /* D
 									     * negative errno */
 int link_set_int(void *socket, int option, int value);
 
+/* Open *ret, a socket that receives these ZMQ_EVENT_* of `socket`. The caller closes it, also after ERR_IO. */
+int MUST_CHECK link_open_monitor(struct link_context *ctx, void *socket, int events, void **ret);
+
+/* Receive one event from such a socket. Returns as link_recv(). */
+int link_take_event(void *monitor, unsigned *ret_event, uint32_t *ret_value);
+
 /* Options of both kinds of sockets: no linger, keepalive, limits. */
 int link_set_common(void *socket, const char *endpoint, size_t max_message_bytes,
 		    int queue_messages);

@@ -19,7 +19,8 @@ struct link_server {
 	struct link_server *next; /* in ctx->servers */
 	struct link_server_handler handler;
 	void *router;
-	struct link_pump pump;
+	void *monitor; /* of the router; NULL without on_closed */
+	struct link_pump pump, monitor_pump;
 	ev_timer writable; /* runs after a send returned ERR_AGAIN */
 	char domain[32]; /* ZAP domain of this server only */
 	char endpoint[LINK_ENDPOINT_BYTES]; /* bound */
@@ -186,6 +187,34 @@ static void on_readable(void *arg)
 			  s->endpoint, zmq_strerror(zmq_errno()));
 }
 
+/* A newer connection may have the descriptor by now, so each candidate's socket is asked. */
+static void report_closed(struct link_server *s, int fd)
+{
+	for (uint32_t i = 0; i < s->peers.n_slots; i++) {
+		struct link_peer_slot *slot = &s->peers.slots[i];
+
+		if (slot->user_id[0] == '\0' || slot->newest_serial == 0 || slot->wire.fd != fd ||
+		    link_wire_is_open(&slot->wire))
+			continue;
+		slot->wire = (struct link_wire){ .fd = -1 };
+		s->handler.on_closed(s->handler.ctx, slot->user_id);
+	}
+}
+
+static void on_monitor(void *arg)
+{
+	struct link_server *s = arg;
+	unsigned event;
+	uint32_t fd;
+
+	link_pump_touch(&s->pump);
+	for (int i = 0; i < LINK_BUDGET && link_take_event(s->monitor, &event, &fd) == 0; i++) {
+		if (i == 0)
+			on_readable(s); /* the peer's last messages come first */
+		report_closed(s, (int)fd);
+	}
+}
+
 /* ---- sending ---- */
 
 static void on_writable(struct ev_loop *loop, ev_timer *w, int revents)
@@ -329,6 +358,10 @@ int link_server_create(struct link_context *ctx, const struct link_server_config
 		r = bind_router(s, config->endpoint);
 	if (r == 0)
 		r = link_pump_start(&s->pump, ctx->loop, s->router, on_readable, s);
+	if (r == 0 && handler->on_closed != NULL)
+		r = link_open_monitor(ctx, s->router, ZMQ_EVENT_DISCONNECTED, &s->monitor);
+	if (r == 0 && s->monitor != NULL)
+		r = link_pump_start(&s->monitor_pump, ctx->loop, s->monitor, on_monitor, s);
 	if (r != 0)
 		goto fail;
 	*ret = s;
@@ -354,13 +387,17 @@ void link_server_destroy(struct link_server *s, int linger_ms)
 	}
 	ev_timer_stop(s->ctx->loop, &s->writable);
 	link_pump_stop(&s->pump);
+	link_pump_stop(&s->monitor_pump);
 	if (s->router != NULL) {
+		(void)zmq_socket_monitor(s->router, NULL, 0);
 		/* Set the linger first: it applies to the connections that unbinding ends. */
 		(void)link_set_int(s->router, ZMQ_LINGER, linger_ms);
 		if (s->endpoint[0] != '\0') /* this frees the port sooner than closing */
 			(void)zmq_unbind(s->router, s->endpoint);
 		(void)zmq_close(s->router);
 	}
+	if (s->monitor != NULL)
+		(void)zmq_close(s->monitor);
 	link_peers_finish(&s->peers);
 	free(s);
 }

@@ -18,14 +18,27 @@ void link_wire_note(struct link_wire *w, int fd)
 	(void)get_peer(fd, &w->peer);
 }
 
-bool link_wire_is_alive(const struct link_wire *w, unsigned ms)
+static bool get_info(const struct link_wire *w, struct tcp_info *ret)
 {
 	struct sockaddr_in6 peer;
-	struct tcp_info info = { 0 };
-	socklen_t len = sizeof(info);
+	socklen_t len = sizeof(*ret);
 
+	memset(ret, 0, sizeof(*ret));
 	return w->peer.sin6_family != AF_UNSPEC && get_peer(w->fd, &peer) &&
 	       memcmp(&peer, &w->peer, sizeof(peer)) == 0 &&
-	       getsockopt(w->fd, IPPROTO_TCP, TCP_INFO, &info, &len) == 0 &&
-	       info.tcpi_last_data_recv < ms;
+	       getsockopt(w->fd, IPPROTO_TCP, TCP_INFO, ret, &len) == 0;
+}
+
+bool link_wire_is_alive(const struct link_wire *w, unsigned ms)
+{
+	struct tcp_info info;
+
+	return get_info(w, &info) && info.tcpi_last_data_recv < ms;
+}
+
+bool link_wire_is_open(const struct link_wire *w)
+{
+	struct tcp_info info;
+
+	return get_info(w, &info) && info.tcpi_state == TCP_ESTABLISHED;
 }

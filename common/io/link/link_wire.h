@@ -23,4 +23,7 @@ void link_wire_note(struct link_wire *w, int fd);
 /* True if the peer has sent bytes within the last `ms` milliseconds. */
 bool link_wire_is_alive(const struct link_wire *w, unsigned ms);
 
+/* False if either end has closed the connection. */
+bool link_wire_is_open(const struct link_wire *w);
+
 #endif

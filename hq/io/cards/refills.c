@@ -45,10 +45,10 @@ static struct worker worker = { .run = run };
 _Static_assert(AT_ONCE == 100, "as in the statement `due`");
 
 /* AV3 A store that its relay has only presented counts as reachable for some seconds. That is not
- * enough here, so the store itself must have sent something. */
+ * enough here, so the store itself must have sent something. A host that was shut down counts as offline at once. */
 static bool is_online(const struct hqd *h, const struct hq_stream *s)
 {
-	return streams_is_online(s, 0) && !streams_is_overdue(h, s);
+	return streams_is_online(s, 0) && !streams_is_overdue(h, s) && !streams_is_closed(h, s);
 }
 
 /* Until a recovery ends, the pool may show value that a lost grant has given to an offline store. An

@@ -97,6 +97,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	r->last_seen_ms = now_ms();
 	streams_hear_relay_clock(h, r, p->clock_ms);
 	r->heard_ms = r->up_ms = hq_mono_ms();
+	r->is_closed = false;
 	r->in = (struct sync_window){ .granted = RELAY_WINDOW_BYTES };
 	sync_window_start(&r->out, m->window_bytes, m->reports_received);
 	snprintf(r->software, sizeof(r->software), "%s", p->software);
@@ -226,6 +227,17 @@ static void on_ack(struct hqd *h, struct hq_region *r, const Trib__V1__Ack *m)
 	relays_send_down(s);
 }
 
+static void on_host_closed(struct hqd *h, const struct hq_region *r, const Trib__V1__Stream *m)
+{
+	struct hq_stream *s = streams_find(h, m->node, m->incarnation);
+
+	if (s == NULL || !streams_is_served_by(s, r))
+		return;
+	s->closed_ms = hq_mono_ms();
+	log_event(LOG_LEVEL_INFO, "store_closed_link", "store=%s incarnation=%u", s->code,
+		  s->incarnation);
+}
+
 static void on_pull(struct hqd *h, struct hq_region *r, const Trib__V1__Pull *m)
 {
 	struct hq_stream *s = streams_find(h, m->stream->node, m->stream->incarnation);
@@ -335,6 +347,9 @@ static void dispatch(struct hqd *h, struct hq_region *r, const Trib__V1__Envelop
 	case TRIB__V1__ENVELOPE__BODY_ACK:
 		on_ack(h, r, e->ack);
 		break;
+	case TRIB__V1__ENVELOPE__BODY_CLOSED:
+		on_host_closed(h, r, e->closed);
+		break;
 	case TRIB__V1__ENVELOPE__BODY_PULL:
 		on_pull(h, r, e->pull);
 		break;
@@ -389,6 +404,16 @@ static void on_message(void *ctx, const struct link_peer *peer, const uint8_t *d
 		return;
 	}
 	dispatch(h, r, e, data, len);
+}
+
+static void on_closed(void *ctx, const char *user_id)
+{
+	struct hq_region *r = region_of(ctx, &(struct link_peer){ .user_id = user_id });
+
+	if (r == NULL)
+		return;
+	r->is_closed = true;
+	log_event(LOG_LEVEL_INFO, "relay_closed_link", "region=%d", r->region);
 }
 
 static void on_writable(void *ctx)
@@ -510,9 +535,11 @@ int relays_create(struct hqd *h)
 	struct link_server_config config = { .endpoint = h->listen, .queue_messages = 8192 };
 	struct link_server_config open = { .endpoint = h->enroll_listen,
 					   .max_message_bytes = 4096 };
-	const struct link_server_handler handler = {
-		.admit = admit, .on_message = on_message, .on_writable = on_writable, .ctx = h
-	};
+	const struct link_server_handler handler = { .admit = admit,
+						     .on_message = on_message,
+						     .on_writable = on_writable,
+						     .on_closed = on_closed,
+						     .ctx = h };
 	const struct link_server_handler open_handler = { .on_message = on_open_message, .ctx = h };
 	int r;
 
