@@ -288,6 +288,8 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 		code = payment_judge_order(c, l, NULL, &facts);
 	if (code == CODE_OK) {
 		code = verb_decide(&(struct agent_case){ a, c, l, &t, e, &facts, out });
+		if (out->n == 0)
+			code = agent_want_judge_pin(a, c, l, code, out);
 		if (out->n == 0 && agent_want_more(a, c, l, &t, code, &facts, out))
 			return;
 		if (out->n == 0 && is_at_limit(a, c, code, &facts)) {

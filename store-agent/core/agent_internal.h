@@ -111,6 +111,12 @@ void agent_want_forget(struct agent *a, const struct agent_command *c);
 /* Whether HQ has answered the command's last want. False if HQ was not asked. */
 bool agent_want_is_answered(struct agent *a, const struct agent_command *c);
 
+/* `code` is the command's verdict. If that is a shortage, and HQ has granted nothing because the PIN was wrong or
+ * missing (W8), returns the verdict on the PIN instead, and may add the refusal. Otherwise returns `code`. */
+enum code agent_want_judge_pin(struct agent *a, const struct agent_command *c,
+			       const struct agent_loaded *l, enum code code,
+			       struct agent_effects *out);
+
 /* Ask HQ for what the command lacks, if HQ can help. `code` is the command's verdict without it;
  * even with CODE_OK it may lack something (till_facts.need). True: ASK was added, and the command
  * waits. */

@@ -254,21 +254,39 @@ static bool may_cancel_final_refund(const struct agent_command *c, const struct 
 	       e->refund_top_up->issued_bonus > 0 && e->refund_top_up->used > 0;
 }
 
+/* Without a PIN, HQ grants a store only the whole lots of its own top-ups (W8). */
+static bool needs_pin(const struct agent *a, const struct till_need *need)
+{
+	return need->unit == TRIB__V1__UNIT__UNIT_VALUE && need->amount > 0 &&
+	       (need->lot == 0 || need->is_part || lot_is_issued(need->lot) ||
+		lot_issuer(need->lot) != a->id.node);
+}
+
+enum code agent_want_judge_pin(struct agent *a, const struct agent_command *c,
+			       const struct agent_loaded *l, enum code code,
+			       struct agent_effects *out)
+{
+	const struct agent_want *w = agent_want_find(a, c);
+
+	if ((code != CODE_INSUFFICIENT_HERE && code != CODE_INSUFFICIENT_BALANCE) || w == NULL ||
+	    !w->has_only_facts || w->has_code || c->is_renewal || !needs_pin(a, &w->need))
+		return code;
+	if (w->pin.found > PIN_RIGHT && w->pin.found != PIN_USED_UP)
+		return agent_refuse_pin(a, c, &w->pin, out);
+	return l->pin.is_set && c->pin == AGENT_PIN_ABSENT ? CODE_PIN_REQUIRED : code;
+}
+
 bool agent_want_more(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		     const struct till_context *t, enum code code, const struct till_facts *facts,
 		     struct agent_effects *out)
 {
 	struct agent_want want = { .today = t->today };
-	bool spends = agent_is_purchase(c) || (c->verb == AGENT_VERB_CANCEL && l->receipt != NULL &&
-					       entry_by_balance(l->receipt) > 0);
 
 	if (code == CODE_OK && may_cancel_final_refund(c, l))
 		return agent_want_lots(a, c, l->account->id, out);
 	if (!want_of(a, c, l, t, code, facts, &want)) /* any want brings the memberships */
 		return c->verb == AGENT_VERB_REFUND && agent_want_memberships(a, c, l, out);
-	/* Without a PIN, HQ grants a store only the lots of its own top-ups (W8). */
-	want.has_pin |= (spends || lot_is_issued(want.need.lot)) && c->pin != AGENT_PIN_ABSENT &&
-			want.need.unit == TRIB__V1__UNIT__UNIT_VALUE && want.need.amount > 0;
+	want.has_pin |= c->pin != AGENT_PIN_ABSENT && needs_pin(a, &want.need);
 	want.has_card = l->card.n == 1;
 	memcpy(want.card, l->card.id, ACCOUNT_ID_BYTES);
 	want.is_pin_open |= want.has_pin && c->pin != AGENT_PIN_RIGHT;
@@ -471,6 +489,7 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		return;
 	measure(a, w, ev->ended.waited_ms);
 	w->verdict = ev->ended.verdict;
+	w->has_only_facts = w->verdict == AGENT_VERDICT_ANSWERED;
 	w->card_outcome = ev->ended.card_outcome;
 	if (ev->ended.coupon == NULL || slice_from_effect(ev->ended.coupon, &w->coupon) < 0)
 		w->coupon.lot = 0;

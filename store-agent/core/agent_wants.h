@@ -94,6 +94,7 @@ struct agent_want {
 	uint64_t until_ms; /* N4 */
 	unsigned rounds; /* wants of this order so far */
 	enum agent_verdict verdict; /* in OVER, and in MET after a look-up */
+	bool has_only_facts; /* HQ has answered it without a grant, and without a refusal */
 	bool lacks_down_log; /* the refund cannot be decided while its facts are ahead of it (N7) */
 	uint64_t awaited_down_seq; /* in ASKED, after the verdict (N7); else 0 */
 	bool is_crossed; /* by a refill (N8) */
