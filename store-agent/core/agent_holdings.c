@@ -80,6 +80,12 @@ static bool set_returned(struct agent *a, const struct agent_command *c,
 	return draft_finish(&d, t, l->account, e) == 0;
 }
 
+static Trib__V1__Consumption consumption_of(const struct agent_loaded *l,
+					    const struct till_context *t)
+{
+	return rules_account_type(t->rules, l->has_account ? l->account->type : "")->consumption;
+}
+
 static size_t choose(const struct agent_loaded *l, const struct holdings_need *need,
 		     struct holdings_move *moves)
 {
@@ -90,8 +96,8 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 	return n;
 }
 
-/* Choose what the keep rules don't let stay. Of an account that is idle or leaving, that is all its
- * value, and once that is gone, its points. Packages and coupons go only if the account is leaving
+/* Choose what the keep rules don't let stay: what a sale would take last. Of an account that is idle or leaving, that is
+ * all its value, and once that is gone, its points. Packages and coupons go only if the account is leaving
  * (EN2), or if this store is ONLINE. */
 static size_t choose_surplus(const struct agent *a, const struct agent_command *c,
 			     const struct agent_loaded *l, const struct till_context *t,
@@ -104,6 +110,7 @@ static size_t choose_surplus(const struct agent *a, const struct agent_command *
 			  (is_all ? 0 : keep_of(a, l->account, t->rules, t->today)),
 		.today = t->today,
 		.order = HOLDINGS_LATEST_FIRST,
+		.consumption = consumption_of(l, t),
 	};
 	size_t n;
 
@@ -265,7 +272,8 @@ static void answer_recall(struct agent *a, const struct agent_command *c, struct
 					    .amount = r->amount,
 					    .lot = r->lot,
 					    .today = t->today,
-					    .order = HOLDINGS_SOONEST_FIRST };
+					    .order = HOLDINGS_SOONEST_FIRST,
+					    .consumption = consumption_of(l, t) };
 	const struct recall_end end = { r->asked_ms, r->ttl_ms, r->until_ms };
 	size_t n;
 

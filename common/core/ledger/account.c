@@ -13,8 +13,7 @@ static int compare(int64_t x, int64_t y)
 	return (x > y) - (x < y);
 }
 
-/* The next day on which a part of the slice expires. */
-static int32_t next_expiry(const struct slice *s)
+int32_t slice_next_expiry(const struct slice *s)
 {
 	return s->unit == TRIB__V1__UNIT__UNIT_VALUE && s->bonus == 0 ? s->principal_expires :
 									s->expires;
@@ -26,7 +25,7 @@ static int slice_compare(const struct slice *x, const struct slice *y)
 	int r = compare(x->unit, y->unit);
 
 	if (r == 0)
-		r = compare(next_expiry(x), next_expiry(y));
+		r = compare(slice_next_expiry(x), slice_next_expiry(y));
 	if (r == 0)
 		r = compare(x->issued_ms, y->issued_ms);
 	if (r == 0)

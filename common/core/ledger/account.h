@@ -175,6 +175,9 @@ struct slice_live {
 };
 struct slice_live slice_live(const struct slice *s, int32_t today);
 
+/* The last day of the part of the slice that expires first, or LOT_NEVER. */
+int32_t slice_next_expiry(const struct slice *s);
+
 /* True if a part of the slice has expired. */
 bool slice_has_expired(const struct slice *s, int32_t today);
 

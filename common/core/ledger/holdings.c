@@ -12,17 +12,37 @@ static int64_t smaller(int64_t x, int64_t y)
 	return x < y ? x : y;
 }
 
+bool holdings_is_pro_rata(const struct holdings_need *need)
+{
+	return need->lot != 0 ||
+	       (need->consumption != TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST &&
+		need->consumption != TRIB__V1__CONSUMPTION__CONSUME_PRINCIPAL_FIRST);
+}
+
+/* The bonus's share of x. It is rounded up whenever the moves so far have left a whole fen behind (H2). */
+static int64_t bonus_share(const struct slice *s, const struct slice_live *held, int64_t x)
+{
+	int64_t whole = s->issued_principal + s->issued_bonus, share = 0, before, after;
+
+	if (money_mul_div(x, held->bonus, held->principal + held->bonus, &share) == 0 &&
+	    whole > 0 && money_mul_div(s->moved, s->issued_bonus, whole, &before) == 0 &&
+	    money_mul_div(s->moved + x, s->issued_bonus, whole, &after) == 0)
+		share += after - before > share;
+	return share;
+}
+
 /* Split x, which is above 0 and at most `held`, into principal and bonus (H2). `held` is what may
  * move of s. */
-static struct holdings_move split(const struct slice *s, const struct slice_live *held, int64_t x)
+static struct holdings_move split(const struct slice *s, const struct slice_live *held,
+				  const struct holdings_need *need, int64_t x)
 {
+	bool is_bonus_first = need->consumption == TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST;
 	struct holdings_move m = { .slice = s };
-	int64_t whole = s->issued_principal + s->issued_bonus, before = 0, after = 0;
 
-	if (s->unit == TRIB__V1__UNIT__UNIT_VALUE && whole > 0 &&
-	    money_mul_div(s->moved, s->issued_bonus, whole, &before) == 0 &&
-	    money_mul_div(s->moved + x, s->issued_bonus, whole, &after) == 0)
-		m.bonus = smaller(after - before, smaller(x, held->bonus));
+	if (holdings_is_pro_rata(need))
+		m.bonus = smaller(bonus_share(s, held, x), smaller(x, held->bonus));
+	else if (is_bonus_first == (need->order == HOLDINGS_SOONEST_FIRST))
+		m.bonus = smaller(x, held->bonus);
 	if (x - m.bonus > held->principal)
 		m.bonus = x - held->principal;
 	m.principal = x - m.bonus;
@@ -75,7 +95,7 @@ static int64_t choose(const struct account *from, const struct holdings_need *ne
 		if (x == 0 || live_sum(&held) < least - (n_smaller > 0))
 			continue;
 		n_smaller -= live_sum(&held) < least;
-		ret[n] = split(s, &held, x);
+		ret[n] = split(s, &held, need, x);
 		rest -= ret[n].principal + ret[n].bonus;
 		n++;
 	}

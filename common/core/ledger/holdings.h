@@ -10,9 +10,10 @@
  * Invariants
  *   H1  The receiving node gets exactly the principal and the bonus that left the other node. Every
  *       move records both amounts, never only their sum.
- *   H2  Many small moves keep the lot's ratio of bonus to principal. The first T fen that leave a
- *       slice contain floor(T * bonus / (principal + bonus)) fen of bonus, with principal and bonus
- *       as issued, provided that the slice still has enough of both.
+ *   H2  A move splits a slice by the need's `consumption`. It takes what a sale would take first, or
+ *       with HOLDINGS_LATEST_FIRST what a sale would leave. Pro rata, many small moves keep the lot's
+ *       ratio: the first T fen that leave a slice contain floor(T * bonus / (principal + bonus)) fen
+ *       of bonus, with principal and bonus as issued, as long as the slice has that ratio.
  *   H3  The expired part of a slice moves only if the need names the slice's lot.
  *   H4  A need that names a lot also gets the slices of that lot's credit lot (ids.h), unless it
  *       has `is_part`.
@@ -25,6 +26,7 @@
 
 #include "common/core/ledger/account.h"
 #include "common/core/ledger/draft.h"
+#include "down.pb-c.h"
 
 #define HOLDINGS_HQ "HQ" /* the pool's name among holders */
 #define HOLDINGS_STRANDED "stranded" /* the name for all fenced hosts together */
@@ -42,6 +44,7 @@ struct holdings_need {
 	int64_t lot; /* only from this one, even if it is expired; 0: any */
 	int32_t today;
 	enum holdings_order order;
+	Trib__V1__Consumption consumption; /* of the account's type; 0: pro rata */
 	bool is_part, takes_items; /* H4, H6 */
 };
 
@@ -49,6 +52,9 @@ struct holdings_move {
 	const struct slice *slice; /* borrowed from the account */
 	int64_t principal, bonus; /* one of them above 0 */
 };
+
+/* True if the need splits slices pro rata. One that names a lot always does, as a package's uses do. */
+bool holdings_is_pro_rata(const struct holdings_need *need);
 
 /* True if a need that names the lot `wanted` gets slices of `lot` (H4). */
 bool holdings_is_of_lot(int64_t lot, int64_t wanted);

@@ -118,7 +118,7 @@ static void grants_of_one_fen_do_not_drain_the_principal(void **state)
 	assert_int_equal(p->store.slices[0].bonus, 100);
 }
 
-static void a_slice_without_its_share_of_bonus_gives_what_it_has(void **state)
+static void a_slice_without_its_lot_s_ratio_is_split_by_its_own(void **state)
 {
 	struct pair *p = start();
 	struct slice lot = lot_of(1, LOT_NEVER, 500, 100);
@@ -128,10 +128,38 @@ static void a_slice_without_its_share_of_bonus_gives_what_it_has(void **state)
 	lot.bonus = 10;
 	assert_int_equal(account_put(&p->pool, &lot), 0);
 	assert_int_equal(give(p, &need), 400);
-	assert_int_equal(p->store.slices[0].bonus, 10);
+	assert_int_equal(p->store.slices[0].bonus, 8);
 	assert_int_equal(give(p, &need), 110);
 	assert_int_equal(p->store.slices[0].principal, 500);
 	assert_int_equal(p->store.slices[0].bonus, 10);
+}
+
+static void a_move_takes_what_a_sale_takes_first_or_last(void **state)
+{
+	static const struct {
+		Trib__V1__Consumption consumption;
+		enum holdings_order order;
+		int64_t bonus;
+	} rows[] = {
+		{ TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST, HOLDINGS_SOONEST_FIRST, 100 },
+		{ TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST, HOLDINGS_LATEST_FIRST, 10 },
+		{ TRIB__V1__CONSUMPTION__CONSUME_PRINCIPAL_FIRST, HOLDINGS_SOONEST_FIRST, 10 },
+		{ TRIB__V1__CONSUMPTION__CONSUME_PRINCIPAL_FIRST, HOLDINGS_LATEST_FIRST, 100 },
+		{ TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA, HOLDINGS_LATEST_FIRST, 85 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct pair *p = start();
+		struct slice lot = lot_of(1, LOT_NEVER, 500, 100);
+		struct holdings_need need = value(510);
+
+		need.consumption = rows[i].consumption;
+		need.order = rows[i].order;
+		assert_int_equal(account_put(&p->pool, &lot), 0);
+		assert_int_equal(give(p, &need), 510);
+		assert_int_equal(p->store.slices[0].bonus, rows[i].bonus);
+	}
 }
 
 static void what_expires_first_goes_first_or_last_as_asked(void **state)
@@ -242,7 +270,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(twelve_grants_keep_the_lot_s_own_ratio),
 		cmocka_unit_test(grants_of_one_fen_do_not_drain_the_principal),
-		cmocka_unit_test(a_slice_without_its_share_of_bonus_gives_what_it_has),
+		cmocka_unit_test(a_slice_without_its_lot_s_ratio_is_split_by_its_own),
+		cmocka_unit_test(a_move_takes_what_a_sale_takes_first_or_last),
 		cmocka_unit_test(what_expires_first_goes_first_or_last_as_asked),
 		cmocka_unit_test(tiny_lots_do_not_hide_larger_ones),
 		cmocka_unit_test(facts_report_what_is_elsewhere_and_older_ones_nothing),
