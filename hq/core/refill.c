@@ -70,17 +70,83 @@ bool refill_is_caused_by(const Trib__V1__Entry *e, int32_t usual_store)
 	return false;
 }
 
-int64_t refill_shortfall(const Trib__V1__AccountType *type, int64_t balance, int64_t held)
+/* What the usual store lacks of its target; 0 if it holds too much to be worth a grant. */
+static int64_t shortfall_of(const Trib__V1__AccountType *type, int64_t balance, int64_t held,
+			    bool is_out_of_order)
 {
 	int64_t target = rules_target(type, balance);
+	bool is_low = held < RULES_TARGET_MIN || 2 * held < target;
 
-	return held < target && (held < RULES_TARGET_MIN || 2 * held < target) ? target - held : 0;
+	return held < target && (is_low || is_out_of_order) ? target - held : 0;
 }
 
-struct refill_decision refill_decide(const struct refill_case *c)
+bool refill_may_be_due(const Trib__V1__AccountType *type, const struct refill_sums *s)
+{
+	bool may_be_out_of_order = s->is_pool_sooner;
+
+	if (type->consumption == TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST)
+		may_be_out_of_order |= s->pooled.bonus > 0 && s->held.principal > 0;
+	else if (type->consumption == TRIB__V1__CONSUMPTION__CONSUME_PRINCIPAL_FIRST)
+		may_be_out_of_order |= s->pooled.principal > 0 && s->held.bonus > 0;
+	return s->pooled.principal + s->pooled.bonus > 0 &&
+	       shortfall_of(type, s->balance, s->held.principal + s->held.bonus,
+			    may_be_out_of_order) > 0;
+}
+
+static struct holdings_need need_of(const struct refill_case *c, int64_t amount)
+{
+	return (struct holdings_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+				       .amount = amount,
+				       .today = c->today,
+				       .consumption = c->type->consumption };
+}
+
+/* True if a sale of all that the usual store holds would skip some of the pool's value (AV11). */
+static bool is_out_of_order(const struct refill_case *c, const struct wants_holder *usual,
+			    struct spending_order *order)
+{
+	struct holdings_need need = need_of(c, 0);
+	struct holdings_move moves[HOLDINGS_MAX_MOVES];
+	size_t n = usual->n_slices < HOLDINGS_MAX_MOVES ? usual->n_slices : HOLDINGS_MAX_MOVES;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct slice *s = &usual->slices[i];
+
+		moves[i] = (struct holdings_move){ s, s->principal, s->bonus };
+		need.amount += s->principal + s->bonus;
+	}
+	spending_order_init(order, c->account->pool);
+	spending_order_add(order, usual->slices, n);
+	return need.amount > 0 && spending_order_is_broken(order, &need, moves, n);
+}
+
+static bool is_returning(const struct refill_case *c, const struct wants_holder *h)
+{
+	return h->stream != c->stream && h->is_reachable && h->amount > c->type->offline_keep_away;
+}
+
+/* True if a refill of this amount would skip what a store is about to return (AV11). */
+static bool skips_return(const struct refill_case *c, int64_t amount, struct spending_order *order)
 {
 	const struct wants_account *a = c->account;
-	int64_t pooled, held = 0, elsewhere = 0, amount;
+	const struct holdings_need need = need_of(c, amount);
+	struct holdings_move moves[HOLDINGS_MAX_MOVES];
+	size_t n;
+
+	spending_order_init(order, a->pool);
+	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
+		if (is_returning(c, h))
+			spending_order_add(order, h->slices, h->n_slices);
+	}
+	(void)holdings_choose(a->pool, &need, moves, &n);
+	return spending_order_is_broken(order, &need, moves, n);
+}
+
+struct refill_decision refill_decide(const struct refill_case *c, struct spending_order *order)
+{
+	const struct wants_account *a = c->account;
+	struct wants_holder usual = { 0 };
+	int64_t pooled, elsewhere = 0, amount;
 	bool is_return_coming = a->is_sweep_awaited;
 	struct balance pool;
 
@@ -91,17 +157,19 @@ struct refill_decision refill_decide(const struct refill_case *c)
 	account_balance(a->pool, c->today, &pool);
 	pooled = pool.principal + pool.bonus;
 	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
-		if (h->stream == c->stream) {
-			held = h->amount;
-			continue;
-		}
-		elsewhere += h->amount;
-		is_return_coming |= h->is_reachable && h->amount > c->type->offline_keep_away;
+		if (h->stream == c->stream)
+			usual = *h;
+		else
+			elsewhere += h->amount;
+		is_return_coming |= is_returning(c, h);
 	}
-	amount = refill_shortfall(c->type, pooled + held + elsewhere, held);
+	amount = shortfall_of(c->type, pooled + usual.amount + elsewhere, usual.amount,
+			      is_out_of_order(c, &usual, order));
 	/* That return makes the refill due again. After a part now, the rest might not be worth a grant. */
+	if (amount > 0 && is_return_coming && (amount > pooled || skips_return(c, amount, order)))
+		amount = 0;
 	if (amount > pooled)
-		amount = is_return_coming ? 0 : pooled;
+		amount = pooled;
 	if (amount > c->quota_left) /* AV7 */
 		return (struct refill_decision){ .amount = c->quota_left, .stays_due = true };
 	return (struct refill_decision){ .amount = amount };

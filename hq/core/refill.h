@@ -19,12 +19,15 @@
  *   AV7  Refills count only against the quota `refilled`, and those of an import against none. Beyond the
  *        quota they wait, without an exception.
  *   AV10 HQ refills no blocked or merged account.
+ *   AV11 The usual store gets what a sale takes first. If the pool has some of that, the store is refilled up to its
+ *        target, however little it lacks. If another store is about to return some of it, the refill waits.
  *
  * AV8 is in the agent's journal_pin.c, and AV9 in its agent_refund.c. */
 #ifndef TRIB_HQ_REFILL_H
 #define TRIB_HQ_REFILL_H
 
 #include "common/core/till/rules.h"
+#include "hq/core/spending_order.h"
 #include "hq/core/wants.h"
 
 /* Holders are as of holder_of(). In each field, 0 is none. */
@@ -43,9 +46,14 @@ void usual_fold(struct usual *u, const Trib__V1__Entry *e);
 /* Whether a booked entry makes a refill of its account due (AV5). `usual_store` is a node. */
 bool refill_is_caused_by(const Trib__V1__Entry *e, int32_t usual_store);
 
-/* What the usual store lacks of its target, in fen; 0 if it holds too much to be worth a grant. `held`
- * is its part of the `balance`. */
-int64_t refill_shortfall(const Trib__V1__AccountType *type, int64_t balance, int64_t held);
+struct refill_sums { /* of an account's value, in fen */
+	int64_t balance;
+	struct slice_live held, pooled; /* the usual store's part of it, and the pool's */
+	bool is_pool_sooner; /* a lot in the pool expires before another lot in the usual store */
+};
+
+/* False if refill_decide() would grant nothing, so that HQ need not read the account's slices. */
+bool refill_may_be_due(const Trib__V1__AccountType *type, const struct refill_sums *s);
 
 struct refill_case {
 	const Trib__V1__AccountType *type;
@@ -62,6 +70,7 @@ struct refill_decision {
 	bool stays_due;
 };
 
-struct refill_decision refill_decide(const struct refill_case *c);
+/* `order` is memory for the call. */
+struct refill_decision refill_decide(const struct refill_case *c, struct spending_order *order);
 
 #endif

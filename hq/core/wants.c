@@ -345,7 +345,9 @@ static uint64_t deadline_of(const struct wants *t, uint32_t i)
 	s = &t->subjects[w->subject];
 	if (s->state != SUBJECT_WAITING)
 		return UINT64_MAX;
-	return s->again_ms != UINT64_MAX ? s->again_ms : w->deadline_ms;
+	if (s->again_ms != UINT64_MAX)
+		return s->again_ms;
+	return w->order == ORDER_AWAITED ? wants_half_time_ms(w) : w->deadline_ms;
 }
 
 uint64_t wants_deadline_ms(const struct wants *t)

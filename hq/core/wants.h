@@ -53,7 +53,10 @@
  *       either (RN6), nor does the usual store for one lot: a cancel has no PIN, but needs the reserve.
  *       While io checks a PIN (CHECK_PIN), the core decides nothing else for that account.
  *       The tag of a member code is such a PIN (MC2). HQ always checks it, because the store
- *       takes a grant as the proof that it is right. */
+ *       takes a grant as the proof that it is right.
+ *   W9  If a grant from the pool would break the spending order (spending_order.h), HQ first recalls what
+ *       it would skip. HQ does so once for a want, and waits for at most half of the want's time. These
+ *       recalls replace no others, so that no want fails for the order's sake. */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 
@@ -174,6 +177,9 @@ struct wants_holder {
 	int64_t amount;
 	bool is_reachable;
 	int64_t own; /* the part of the amount that is value of lots that the asking store issued */
+	/* What the amount consists of, unless the want names a lot. Borrowed for the step. Some may be missing. */
+	size_t n_slices;
+	const struct slice *slices;
 };
 
 /* What the asking store may still be granted, as the books say; by enum wants_quota. */
@@ -191,6 +197,7 @@ struct wants_account {
 	bool has_item; /* another node than the asking store holds some of the want's item */
 	uint64_t booked_seq; /* of the asking stream, before the account was read */
 	struct wants_away away;
+	Trib__V1__Consumption consumption; /* of its type */
 	const struct account *pool; /* HQ's slices; borrowed for the step */
 	size_t n_holders;
 	struct wants_holder holders[WANTS_MAX_HOLDERS]; /* largest first */

@@ -244,6 +244,17 @@ static void note_recall(struct subject *s, uint32_t stream, int64_t amount)
 	*r = (struct recall){ .stream = stream, .amount = amount, .state = RECALL_OPEN };
 }
 
+static void add_recall(struct wants *t, struct subject *s, uint32_t stream, int64_t amount,
+		       uint64_t until_ms, struct wants_effects *out)
+{
+	struct wants_effect *e = wants_add_for(t, out, WANTS_DO_RECALL, s->first);
+
+	e->stream = stream;
+	e->amount = amount;
+	e->ttl_ms = (uint32_t)(until_ms - t->now_ms);
+	wants_recalled(t, stream);
+}
+
 /* How much to recall from a holder. After a loss, a lot may have more value than one host can hold,
  * and then more of its principal, its bonus or both is of no use to the want. So if the holder's last answer
  * should have been enough, ask for all that it has. Many small recalls would outlast the want. */
@@ -276,18 +287,13 @@ static size_t recall(struct wants *t, struct subject *s, const struct wants_acco
 	for (size_t i = 0; i < 2 * a->n_holders && lacking > 0; i++) {
 		const struct wants_holder *h = &a->holders[i % a->n_holders];
 		int64_t amount = amount_to_recall(s, h, lacking);
-		struct wants_effect *e;
 
 		if (h->stream == w->asked.stream || h->amount <= 0 ||
 		    !may_ask(s, h->stream, i >= a->n_holders) || out->n + 4 > WANTS_MAX_EFFECTS ||
 		    !wants_may_recall(t, h->stream, h->is_reachable, out))
 			continue;
-		e = wants_add_for(t, out, WANTS_DO_RECALL, s->first);
-		e->stream = h->stream;
-		e->amount = amount;
-		e->ttl_ms = (uint32_t)(w->deadline_ms - t->now_ms);
+		add_recall(t, s, h->stream, amount, w->deadline_ms, out);
 		note_recall(s, h->stream, amount);
-		wants_recalled(t, h->stream);
 		lacking -= amount;
 		n_hopes++;
 	}
@@ -364,20 +370,86 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 		end_front(t, s, is_behind ? WANTS_BUSY : WANTS_SHORT, out);
 }
 
+/* ---- the spending order (W9) ---- */
+
+/* True if the moves of the table skip what a store in reach holds. */
+static bool breaks_order(struct wants *t, const struct wants_asked *asked,
+			 const struct wants_account *a, const struct holdings_need *need)
+{
+	spending_order_init(&t->order, a->pool);
+	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
+		if (h->is_reachable && h->stream != asked->stream)
+			spending_order_add(&t->order, h->slices, h->n_slices);
+	}
+	return spending_order_is_broken(&t->order, need, t->moves, t->n_moves);
+}
+
+/* The recalls are noted without their amounts. So if the pool is short, recall() asks for all that it lacks, and does
+ * not rely on a store that may have just gone offline. */
+static void recall_skipped(struct wants *t, struct subject *s, const struct wants_account *a,
+			   uint64_t until_ms, struct wants_effects *out)
+{
+	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
+		int64_t amount;
+
+		if (!h->is_reachable || h->stream == t->wants[s->first].asked.stream)
+			continue;
+		amount = spending_order_claim(&t->order, h->slices, h->n_slices);
+		if (amount == 0 || !may_ask(s, h->stream, false) ||
+		    2 * (out->n + 4) > WANTS_MAX_EFFECTS ||
+		    !wants_may_recall(t, h->stream, h->is_reachable, out))
+			continue;
+		add_recall(t, s, h->stream, amount, until_ms, out);
+		note_recall(s, h->stream, 0);
+	}
+}
+
+/* True if a store may still answer, or has answered since the account was read. */
+static bool is_answer_due(const struct subject *s)
+{
+	for (size_t i = 0; i < s->n_recalls; i++) {
+		if (s->recalls[i].state == RECALL_OPEN)
+			return true;
+	}
+	return s->is_dirty;
+}
+
+/* Recall what the moves of the table skip, which are `here` in all. Returns whether the want waits for that. */
+static bool awaits_skipped(struct wants *t, struct subject *s, const struct wants_account *a,
+			   const struct holdings_need *need, int64_t here,
+			   struct wants_effects *out)
+{
+	struct want *w = &t->wants[s->first];
+	uint64_t half_ms = wants_half_time_ms(w);
+
+	if (w->order == ORDER_ENDED || t->now_ms >= half_ms ||
+	    !breaks_order(t, &w->asked, a, need) || !wants_has_room_for_skipped(t, s->first, a))
+		return false;
+	if (w->order == ORDER_UNTRIED)
+		recall_skipped(t, s, a, here < need->amount ? w->deadline_ms : half_ms, out);
+	w->order = is_answer_due(s) ? ORDER_AWAITED : ORDER_ENDED;
+	return w->order == ORDER_AWAITED;
+}
+
+/* ---- value and points of any lot ---- */
+
 static void judge_value(struct wants *t, struct subject *s, const struct wants_account *a,
 			struct wants_effects *out)
 {
 	const struct want *w = &t->wants[s->first];
 	const struct holdings_need need = { .unit = w->asked.unit,
 					    .amount = w->asked.shortfall,
-					    .today = w->asked.today };
+					    .today = w->asked.today,
+					    .consumption = a->consumption };
 	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
 	int64_t most = in_reach(&w->asked, a, here);
 	bool has_hope = most >= need.amount || w->asked.takes_less; /* W6 */
 
 	if (has_hope && !may_take(t, s, a, (most < need.amount ? most : need.amount) - here, out))
 		return;
-	if (here == w->asked.shortfall || (here > 0 && is_over(t, w) && w->asked.takes_less)) {
+	if (has_hope && awaits_skipped(t, s, a, &need, here, out) && here == need.amount) {
+		wait(t, s, out);
+	} else if (here == need.amount || (here > 0 && is_over(t, w) && w->asked.takes_less)) {
 		grant(t, s, a, out);
 	} else if (is_over(t, w)) {
 		end_front(t, s, WANTS_SHORT, out);
@@ -572,5 +644,9 @@ void wants_account_on_tick(struct wants *t, uint32_t subject, struct wants_effec
 	struct subject *s = &t->subjects[subject];
 
 	assert(s->state == SUBJECT_WAITING);
+	for (uint32_t i = s->first; i != NONE; i = t->wants[i].next) {
+		if (t->now_ms >= wants_half_time_ms(&t->wants[i]))
+			t->wants[i].order = ORDER_ENDED;
+	}
 	read_next(t, s, out);
 }

@@ -84,6 +84,27 @@ enum wants_room wants_room_for(struct wants *t, uint32_t i, const struct wants_a
 	return room;
 }
 
+bool wants_has_room_for_skipped(const struct wants *t, uint32_t i, const struct wants_account *a)
+{
+	const struct wants_asked *asked = &t->wants[i].asked;
+	struct wants_amounts x = wants_amounts_of(t, i, a, 0);
+
+	for (size_t k = 0; k < t->order.n_skipped && asked->unit == TRIB__V1__UNIT__UNIT_VALUE;
+	     k++) {
+		const struct holdings_move *m = &t->order.skipped[k];
+
+		x.of[m->slice->issuer == asked->store ? WANTS_FETCHED_OWN : WANTS_FETCHED] +=
+			m->principal + m->bonus;
+	}
+	for (enum wants_quota q = 0; q < WANTS_QUOTA_COUNT; q++) {
+		int64_t most = x.of[q] < asked->shortfall ? x.of[q] : asked->shortfall;
+
+		if (a->away.is_limited[q] && most > 0 && most > a->away.left[q])
+			return false;
+	}
+	return true;
+}
+
 void wants_promise(struct wants *t, uint32_t i, struct wants_amounts amounts)
 {
 	struct want *w = &t->wants[i];

@@ -3,6 +3,7 @@
 #ifndef TRIB_HQ_WANTS_PRIVATE_H
 #define TRIB_HQ_WANTS_PRIVATE_H
 
+#include "hq/core/spending_order.h"
 #include "hq/core/wants.h"
 
 #define NONE UINT32_MAX
@@ -19,6 +20,12 @@ enum want_state {
 	WANT_RETRYING,
 };
 
+enum want_order { /* W9 */
+	ORDER_UNTRIED,
+	ORDER_AWAITED, /* HQ has recalled what the pool's grant would skip */
+	ORDER_ENDED,
+};
+
 struct want {
 	enum want_state state;
 	uint32_t generation; /* counts how often this slot of the table was used */
@@ -29,6 +36,7 @@ struct want {
 	uint32_t next; /* in the account's list */
 	uint64_t turn; /* rises with each want for an account: the order in which they came */
 	bool is_passed; /* W2: judged in this pass, and there was nothing for it */
+	enum want_order order;
 	uint32_t holder; /* stream of the store that has the receipt */
 	uint64_t recall_seq; /* 0: not written yet */
 	uint32_t n_moves; /* how often a store said that the receipt is elsewhere */
@@ -100,9 +108,15 @@ struct wants {
 	struct wants_stream first_streams[WANTS_FIRST_STREAMS];
 	size_t n_moves;
 	struct holdings_move moves[HOLDINGS_MAX_MOVES]; /* of the last GRANT */
+	struct spending_order order; /* of the account that is being judged */
 	struct wants_asked ended; /* of the last VERDICT for a want that got no slot */
 	uint32_t offline[WANTS_MAX_RECALLS]; /* of the last VERDICT that names such stores */
 };
+
+static inline uint64_t wants_half_time_ms(const struct want *w)
+{
+	return w->asked_ms + (w->deadline_ms - w->asked_ms) / 2;
+}
 
 struct wants_effect *wants_add(struct wants_effects *out, enum wants_effect_kind kind);
 
@@ -149,6 +163,10 @@ struct wants_amounts wants_amounts_of(const struct wants *t, uint32_t i,
 /* Whether the store of want i may be granted so much (W7). */
 enum wants_room wants_room_for(struct wants *t, uint32_t i, const struct wants_away *away,
 			       struct wants_amounts amounts, struct wants_effects *out);
+
+/* True if the asking store's quotas have space for the moves of the table, and also for the value that they skip. It
+ * raises no alarm. */
+bool wants_has_room_for_skipped(const struct wants *t, uint32_t i, const struct wants_account *a);
 
 void wants_promise(struct wants *t, uint32_t i, struct wants_amounts amounts);
 

@@ -74,19 +74,23 @@ static struct refill_decision decide(const struct account_view *v, int i, struct
 	const struct hq_stream *s = refills.stream;
 	const uint8_t *id = refills.ids[i];
 	int64_t left = pg_int(refills.due, i, DUE_QUOTA_LEFT) - refills.counted;
+	static struct spending_order order;
+	struct refill_case c;
 
 	/* A store could not give back the value of an account that is in quarantine there. */
 	a->is_active &= account_view_serves(v, id, any_card) &&
 			pg_bool(v->rows, v->first, VIEW_IS_USUAL) &&
 			!ingest_is_blocked(v->h->ingest, s->node, s->incarnation, id);
-	return refill_decide(&(struct refill_case){
+	c = (struct refill_case){
 		.type = rules_account_type(tier_review_rules(v->h), a->pool->type),
 		.account = a,
 		.stream = s->index,
 		.today = v->today,
 		.is_online = may_get_grants(v->h, s),
 		.has_open_want = meets_want(v, id),
-		.quota_left = pg_bool(refills.due, i, DUE_IS_IMPORT) ? HELD_MAX : left });
+		.quota_left = pg_bool(refills.due, i, DUE_IS_IMPORT) ? HELD_MAX : left
+	};
+	return refill_decide(&c, &order);
 }
 
 /* The same for a package or coupon, also of a blocked card, as if the store had sold it: the facts have the block. */
@@ -101,7 +105,6 @@ static struct refill_decision decide_package(const struct account_view *v, const
 /* Returns how many moves row i gets. They borrow from memory that the next call uses again. */
 static size_t choose(const struct account_view *v, int i, struct holdings_move *ret)
 {
-	static struct account pool;
 	struct holdings_need need = { .unit = (int32_t)pg_int(refills.due, i, DUE_UNIT),
 				      .lot = pg_int(refills.due, i, DUE_LOT),
 				      .is_part = true,
@@ -110,11 +113,12 @@ static size_t choose(const struct account_view *v, int i, struct holdings_move *
 	struct wants_account a;
 	size_t n = 0;
 
-	account_view_wanted(v, refills.ids[i], &pool, &a);
+	account_view_wanted(v, refills.ids[i], &a);
 	d = need.lot == 0 ? decide(v, i, &a) : decide_package(v, refills.ids[i]);
 	need.amount = d.amount;
+	need.consumption = a.consumption;
 	if (need.amount > 0)
-		(void)holdings_choose(&pool, &need, ret, &n);
+		(void)holdings_choose(a.pool, &need, ret, &n);
 	refills.is_done[i] = !d.stays_due && n <= SLICES_OF_CARD;
 	n = n < SLICES_OF_CARD ? n : SLICES_OF_CARD;
 	for (size_t k = 0; k < n && !pg_bool(refills.due, i, DUE_IS_IMPORT); k++)

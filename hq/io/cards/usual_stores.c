@@ -52,10 +52,16 @@ static bool is_short(const PGresult *rows, int row)
 {
 	const Trib__V1__AccountType *type = rules_account_type(
 		tier_review_rules(job.h), pg_text(rows, row, NEXT_ENTRIES_ACCOUNT_TYPE));
+	const struct refill_sums sums = {
+		.balance = pg_int(rows, row, NEXT_ENTRIES_BALANCE),
+		.held = { pg_int(rows, row, NEXT_ENTRIES_HELD_PRINCIPAL),
+			  pg_int(rows, row, NEXT_ENTRIES_HELD_BONUS) },
+		.pooled = { pg_int(rows, row, NEXT_ENTRIES_POOLED_PRINCIPAL),
+			    pg_int(rows, row, NEXT_ENTRIES_POOLED_BONUS) },
+		.is_pool_sooner = pg_bool(rows, row, NEXT_ENTRIES_IS_POOL_SOONER),
+	};
 
-	return pg_bool(rows, row, NEXT_ENTRIES_HAS_POOLED) &&
-	       refill_shortfall(type, pg_int(rows, row, NEXT_ENTRIES_BALANCE),
-				pg_int(rows, row, NEXT_ENTRIES_HELD)) > 0;
+	return refill_may_be_due(type, &sums);
 }
 
 /* Add what the entries of one account change, which begin at the row `first`. Returns the row after them. */

@@ -1,9 +1,12 @@
+-- fragment: SUM_AT(amount, holder)
+least(coalesce(sum({amount}) FILTER (WHERE node = {holder}), 0), 1e15)::int8
+
 -- name: next_entries()
 -- columns: last_booking, has_more, account, bytes, is_folded, account_type, named_store, usual_store, last_seller,
---   last_granted, balance, held, has_pooled
+--   last_granted, balance, held_principal, held_bonus, pooled_principal, pooled_bonus, is_pool_sooner
 -- The entries of the next bookings, about 500, by their remaining account and in the order of booking. There is one
 -- row without an account if none of them matters, and no row if there are no new bookings. `is_folded`: the entry is
--- one for usual_fold(). `held` is the usual store's part of the balance. Each OFFSET 0 keeps a lookup by index.
+-- one for usual_fold(). The last columns are a struct refill_sums. Each OFFSET 0 keeps a lookup by index.
 -- A run is small because it may change a row for each entry, and tills' wants wait for the writer meanwhile.
 WITH bookings AS MATERIALIZED (
 	SELECT *
@@ -66,17 +69,20 @@ WITH bookings AS MATERIALIZED (
 		LATERAL (
 			-- Without value in transit: the entry that covers a grant for a sale is that sale.
 			SELECT least(coalesce(sum(principal + bonus), 0), 1e15)::int8 AS balance,
-				least(coalesce(sum(principal + bonus) FILTER (WHERE node = u.holder), 0), 1e15)::int8
-					AS held,
-				bool_or(node = 0) AS has_pooled
-			FROM trib.holding h
+				{SUM_AT(principal, u.holder)} AS held_principal, {SUM_AT(bonus, u.holder)} AS held_bonus,
+				{SUM_AT(principal, 0)} AS pooled_principal, {SUM_AT(bonus, 0)} AS pooled_bonus,
+				min(lot) < max(lot) AND min(last_day) FILTER (WHERE node = 0)
+					< max(last_day) FILTER (WHERE node = u.holder) AS is_pool_sooner
+			FROM trib.holding h,
+				coalesce(CASE WHEN bonus > 0 THEN expires ELSE principal_expires END, 'infinity') last_day
 			WHERE account = e.account AND NOT is_empty
 				AND unit = 1 AND principal + bonus > 0 -- unit 1 value
 				AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot OFFSET 0)
 		) v
 )
 SELECT b.last, b.n >= 500, a.account, e.bytes, e.is_folded, a.account_type, a.usual_store AS named_store,
-	a.store AS usual_store, a.last_seller, a.last_granted, a.balance, a.held, a.has_pooled
+	a.store AS usual_store, a.last_seller, a.last_granted, a.balance, a.held_principal, a.held_bonus,
+	a.pooled_principal, a.pooled_bonus, a.is_pool_sooner
 FROM (SELECT max(no) AS last, sum(to_seq - from_seq + 1) AS n FROM bookings HAVING count(*) > 0) b
 LEFT JOIN accounts a ON true
 LEFT JOIN LATERAL unnest(a.bytes, a.is_folded) WITH ORDINALITY e(bytes, is_folded, n) ON true

@@ -137,7 +137,8 @@ bool account_view_next(const struct account_view *v, int *row, struct account_pa
 				      .principal = pg_int(r, *row, VIEW_PRINCIPAL),
 				      .bonus = pg_int(r, *row, VIEW_BONUS),
 				      .wanted = pg_int(r, *row, VIEW_MOVED),
-				      .own = pg_int(r, *row, VIEW_OWN) };
+				      .own = pg_int(r, *row, VIEW_OWN),
+				      .slices = pg_text(r, *row, VIEW_ENTRIES) };
 	(*row)++;
 	return true;
 }
@@ -192,7 +193,7 @@ size_t account_view_lots(const struct account_view *v, struct lot_record *ret, s
 {
 	size_t n = 0;
 
-	for (int row = v->first; row < v->end; row++) {
+	for (int row = v->first; row < v->end && pg_int(v->rows, row, VIEW_NODE) < 0; row++) {
 		const char *p = pg_null(v->rows, row, VIEW_ENTRIES) ?
 					"" :
 					pg_text(v->rows, row, VIEW_ENTRIES);
@@ -227,6 +228,29 @@ static void note_holder(struct wants_account *a, const struct wants_holder *h)
 	a->holders[i] = *h;
 }
 
+/* Read the next slice of account_part.slices. False: the text has ended. */
+static bool read_slice(const char **text, int32_t unit, struct slice *ret)
+{
+	int64_t x[8];
+	char *end;
+
+	if (**text == '\0')
+		return false;
+	for (size_t i = 0; i < sizeof(x) / sizeof(x[0]); i++, *text = end)
+		x[i] = strtoll(*text, &end, 10);
+	*ret = (struct slice){ .lot = x[0],
+			       .unit = unit,
+			       .issuer = unit == TRIB__V1__UNIT__UNIT_POINTS ? 0 : lot_issuer(x[0]),
+			       .principal = x[1],
+			       .bonus = x[2],
+			       .expires = (int32_t)x[3],
+			       .principal_expires = (int32_t)x[4],
+			       .issued_ms = x[5],
+			       .issued_principal = x[6],
+			       .issued_bonus = x[7] };
+	return unit != TRIB__V1__UNIT__UNIT_POINTS || points_lot_expires(x[0], &ret->expires) == 0;
+}
+
 static void read_quota(const struct account_view *v, int column, enum wants_quota q,
 		       struct wants_away *ret)
 {
@@ -235,13 +259,16 @@ static void read_quota(const struct account_view *v, int column, enum wants_quot
 }
 
 void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
-			 struct account *pool, struct wants_account *ret)
+			 struct wants_account *ret)
 {
+	static struct slice held[ACCOUNT_MAX_SLICES];
+	static struct account pool;
 	struct account_part part;
 	int row = v->first;
+	size_t n_held = 0;
 	struct slice s;
 
-	account_init(pool, id, pg_text(v->rows, v->first, VIEW_ACCOUNT_TYPE));
+	account_init(&pool, id, pg_text(v->rows, v->first, VIEW_ACCOUNT_TYPE));
 	ret->is_known = true;
 	ret->is_active = strcmp(pg_text(v->rows, v->first, VIEW_STATUS), "active") == 0;
 	ret->has_pin = pg_bool(v->rows, v->first, VIEW_HAS_PIN);
@@ -254,27 +281,34 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	read_quota(v, VIEW_FETCHED_LEFT, WANTS_FETCHED, &ret->away);
 	read_quota(v, VIEW_FETCHED_OWN_LEFT, WANTS_FETCHED_OWN, &ret->away);
 	read_quota(v, VIEW_FETCHED_POINTS_LEFT, WANTS_FETCHED_POINTS, &ret->away);
-	ret->pool = pool;
+	ret->consumption = rules_account_type(tier_review_rules(v->h), pool.type)->consumption;
+	ret->pool = &pool;
 	ret->n_holders = 0;
 	ret->has_stranded = false;
 	for (int i = v->first; i < v->end; i++) {
 		if (pg_null(v->rows, i, VIEW_LOT) || pg_int(v->rows, i, VIEW_NODE) != 0)
 			continue;
 		account_view_slice(v, i, &s);
-		(void)!account_put(pool, &s); /* all that the query returns fits */
+		(void)!account_put(&pool, &s); /* all that the query returns fits */
 	}
 	while (account_view_next(v, &row, &part)) {
 		const struct hq_stream *stream = streams_of_holder(v->h, part.node);
+		size_t first = n_held;
 
 		ret->has_stranded |= stream != NULL && !stream->is_active && part.wanted > 0;
 		if (stream == NULL || !stream->is_active)
 			continue; /* the pool; or stranded: nobody can be asked for it */
+		while (n_held < ACCOUNT_MAX_SLICES &&
+		       read_slice(&part.slices, part.unit, &held[n_held]))
+			n_held++;
 		/* An account in quarantine at the store: what it returned would be, too. */
 		note_holder(ret,
 			    &(struct wants_holder){
 				    .stream = stream->index,
 				    .amount = part.wanted,
 				    .own = part.own,
+				    .n_slices = n_held - first,
+				    .slices = &held[first],
 				    .is_reachable = streams_may_recall(v->h, stream) &&
 						    !ingest_is_blocked(v->h->ingest, stream->node,
 								       stream->incarnation, id) });

@@ -72,6 +72,8 @@ struct account_part {
 	int64_t principal, bonus; /* that can be spent on the reader's day */
 	int64_t wanted; /* what of it the reader wants */
 	int64_t own; /* the part of that whose lots the reader issued */
+	const char *
+		slices; /* what is wanted, as text for account_view_wanted(); borrowed from the rows */
 };
 
 /* The next part, in the order of nodes; false after the last. *row is v->first for the first call. */
@@ -92,10 +94,10 @@ bool account_view_is_overtaken(const struct account_view *v, const struct hq_str
 /* True if it lists a package that was transferred. */
 bool account_view_has_transferred(const struct account_view *v);
 
-/* Fill *ret with what the core must know for the reader's want. Also fills pool, which *ret then
- * borrows. */
+/* Fill *ret with what the core must know for the reader's want. Its slices are valid only until the
+ * next call. */
 void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],
-			 struct account *pool, struct wants_account *ret);
+			 struct wants_account *ret);
 
 /* ---- account_cards.c ---- */
 

@@ -37,25 +37,34 @@ w.lot IN (r.lot, r.lot & -4611686018427387905)
 -- `r` is of a lot with an item. It is no part of the balance, and moves only if its lot is named (EN1, H6).
 (w.has_items AND EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = r.lot OFFSET 0))
 
+-- fragment: DAY(last_day)
+-- As struct slice has it; the number is LOT_NEVER.
+coalesce({last_day} - date '1970-01-01', 2147483647)
+
 -- fragment: SUMS
 -- For each holder and unit, a row with the sums of what is live, of what is wanted (`moved`), and of the part of that
 -- which the reader issued (`own`). Slices in transit count for the store that gets them; their lots' terms are in the
--- pool's row.
+-- pool's row. Unless a lot is wanted, a store's `entries` lists the wanted slices for read_slice() in account_view.c. As
+-- rows of their own, they would need another subquery.
 SELECT r.node, NULL::int8 AS lot, r.unit,
 	least(sum(s.p), {HELD_MAX})::int8 AS principal,
 	least(sum(s.b), {HELD_MAX})::int8 AS bonus,
 	NULL::date AS expires, NULL::int4 AS issuer, NULL::timestamptz AS issued_at,
 	NULL::int8 AS issued_principal, NULL::int8 AS issued_bonus,
 	least(sum(m.wanted), {HELD_MAX})::int8 AS moved,
-	NULL::text AS entries, NULL::date AS principal_expires,
+	string_agg(concat_ws(' ', r.lot, s.p, s.b, {DAY(r.expires)}, {DAY(r.principal_expires)},
+		coalesce((extract(epoch FROM r.issued_at) * 1000)::int8, 0), r.issued_principal, r.issued_bonus), ' ')
+		FILTER (WHERE m.wanted > 0 AND w.lot = 0 AND r.node <> 0) AS entries,
+	NULL::date AS principal_expires,
 	least(sum(CASE trib.lot_issuer(r.lot) WHEN v.reader THEN m.wanted ELSE 0 END), {HELD_MAX})::int8 AS own
 FROM (
-	SELECT h.node, h.unit, h.lot, h.principal, h.bonus, h.expires, h.principal_expires
+	SELECT h.node, h.unit, h.lot, h.principal, h.bonus, h.expires, h.principal_expires,
+		h.issued_at, h.issued_principal, h.issued_bonus
 	FROM trib.holding h
 	WHERE h.account = a.account AND NOT h.is_empty AND {HAS_SOME(h)}
 	UNION ALL
 	SELECT trib.holder_of(t.store, t.incarnation), t.unit, t.lot, t.principal, t.bonus,
-		p.expires, p.principal_expires
+		p.expires, p.principal_expires, p.issued_at, p.issued_principal, p.issued_bonus
 	FROM trib.transit t
 	JOIN trib.holding p ON p.node = 0 AND p.account = t.account AND p.lot = t.lot AND p.unit = t.unit
 	WHERE t.account = a.account

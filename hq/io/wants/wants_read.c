@@ -30,12 +30,11 @@ static void report_unknown(uint32_t want)
 
 static void report_account(const struct wants_read *x, const struct account_view *view)
 {
-	static struct account pool;
 	const struct hq_stream *from = view->h->by_node[x->store];
 	struct wants_account account;
 	struct wants_event ev = { .kind = WANTS_READ, .want = x->want, .account = &account };
 
-	account_view_wanted(view, x->account, &pool, &account);
+	account_view_wanted(view, x->account, &account);
 	account.booked_seq = x->booked_seq;
 	account.has_item = x->item[0] != '\0' && account_view_has_item(view, from, x->item);
 	if (!account_view_serves(view, x->account, x->may_be_refund ? NULL : x->card))

@@ -2,6 +2,7 @@
  * and the answer comes later. Called by hq_wants.c. */
 #include <string.h>
 
+#include "common/core/till/rules.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/store/host.h"
 
@@ -83,6 +84,25 @@ static int64_t held_by(struct hq *h, size_t member, const struct host *b,
 				      row->t.bonus);
 	}
 	return sum;
+}
+
+/* List the live slices that the want can use, of which the host has some, or gets some. */
+static void read_slices(struct hq *h, const struct hq_account *a, const struct wants_asked *asked,
+			struct wants_holder *to)
+{
+	struct slice *list = heap_room(&h->w->heap, a->n_lots * sizeof(*list));
+
+	to->slices = list;
+	for (const struct lot_row *row = a->rows; row < a->rows + a->n_lots; row++) {
+		struct hq_cell held = hq_held(h, row, HQ_INCARNATION(to->stream));
+		struct slice s = row->terms;
+
+		if (usable(asked, &s, held.principal, held.bonus) <= 0)
+			continue;
+		s.principal = hq_live(&s, held.principal, 0, asked->today);
+		s.bonus = hq_live(&s, 0, held.bonus, asked->today);
+		list[to->n_slices++] = s;
+	}
 }
 
 /* Insert x so that the largest holders come first. */
@@ -169,17 +189,21 @@ static void read_account(struct hq *h, const struct wants_asked *asked, struct r
 	r->account.has_item = asked->item[0] != '\0' &&
 			      hq_has_item(h, member, asked->stream, asked->item);
 	r->account.booked_seq = h->t->streams[asked->stream].t->n_entries;
+	r->account.consumption = rules_account_type(h->w->rules, a->type)->consumption;
 	read_pool(h, a, asked->stream, r);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
 		const struct host *b = h->w->stores[i];
-		const struct wants_holder x = { .stream = b->stream,
-						.amount = held_by(h, member, b, asked),
-						.is_reachable = hq_may_recall(h, b->stream) &&
-								!hq_is_blocked(h, b->stream,
-									       asked->account) };
+		struct wants_holder x = { .stream = b->stream,
+					  .amount = held_by(h, member, b, asked),
+					  .is_reachable =
+						  hq_may_recall(h, b->stream) &&
+						  !hq_is_blocked(h, b->stream, asked->account) };
 
-		if (x.amount > 0 && !host_is_replaced(b))
-			add_holder(&r->account, &x);
+		if (x.amount == 0 || host_is_replaced(b))
+			continue;
+		if (asked->lot == 0)
+			read_slices(h, a, asked, &x);
+		add_holder(&r->account, &x);
 	}
 	r->account.has_stranded = false;
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {

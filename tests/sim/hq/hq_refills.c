@@ -81,24 +81,48 @@ void hq_forget_usual_store(struct hq *h, size_t store)
 }
 
 /* The part of the balance that a cell has, without what is in transit. */
-static int64_t value_in(const struct hq_account *a, size_t cell)
+struct cell_sums {
+	struct slice_live value;
+	int32_t first_day, last_day; /* on which its slices expire */
+};
+
+static struct cell_sums sums_in(const struct hq_account *a, size_t cell)
 {
-	int64_t sum = 0;
+	struct cell_sums sums = { .first_day = LOT_NEVER, .last_day = INT32_MIN };
 
 	for (const struct lot_row *row = a->rows; row < a->rows + a->n_lots; row++) {
-		if (row->terms.unit == TRIB__V1__UNIT__UNIT_VALUE && !slice_has_item(&row->terms))
-			sum += MAX(0, row->cells[cell].principal + row->cells[cell].bonus);
+		struct slice s = row->terms;
+
+		s.principal = row->cells[cell].principal;
+		s.bonus = row->cells[cell].bonus;
+		if (s.unit != TRIB__V1__UNIT__UNIT_VALUE || slice_has_item(&s) ||
+		    s.principal + s.bonus <= 0)
+			continue;
+		sums.value.principal += s.principal;
+		sums.value.bonus += s.bonus;
+		sums.first_day = MIN(sums.first_day, slice_next_expiry(&s));
+		sums.last_day = MAX(sums.last_day, slice_next_expiry(&s));
 	}
-	return sum;
+	return sums;
+}
+
+static int64_t value_in(const struct hq_account *a, size_t cell)
+{
+	struct slice_live value = sums_in(a, cell).value;
+
+	return value.principal + value.bonus;
 }
 
 static bool is_short(const struct hq *h, const struct hq_account *a, int64_t balance)
 {
 	const struct host *b = host_of(h, a->usual.store);
+	struct cell_sums pooled = sums_in(a, HQ_POOL), held = { .last_day = INT32_MIN };
 
-	return value_in(a, HQ_POOL) > 0 &&
-	       refill_shortfall(type_of(h, a), balance,
-				b != NULL ? value_in(a, HQ_INCARNATION(b->stream)) : 0) > 0;
+	if (b != NULL)
+		held = sums_in(a, HQ_INCARNATION(b->stream));
+	return refill_may_be_due(type_of(h, a),
+				 &(struct refill_sums){ balance, held.value, pooled.value,
+							pooled.first_day < held.last_day });
 }
 
 /* Apply the account's unread entries to *u. Returns whether one of them is a cause of a refill. */
@@ -196,17 +220,19 @@ static bool decide_refill(struct hq *h, const struct host *b, size_t member, str
 				 !world_has_mutant(h->w, MUTANT_REFILL_WANTED),
 		.quota_left = h->w->refill_quota - refilled_today(h, b->store),
 	};
+	static struct spending_order order;
 	struct refill_decision d;
 	size_t n = 0;
 
 	memcpy(op.asked.account, h->w->members[member].id, ACCOUNT_ID_BYTES);
 	hq_read_now(h, &op.asked, &account);
-	d = refill_decide(&c);
+	d = refill_decide(&c, &order);
 	if (d.stays_due && d.amount == 0) {
 		world_mark(h->w, c.is_online ? MARK_REFILL_AFTER_WANT : MARK_REFILL_OFFLINE);
 		return false;
 	}
 	need.amount = op.asked.shortfall = d.amount;
+	need.consumption = account.consumption;
 	if (need.amount > 0)
 		(void)holdings_choose(account.pool, &need, moves, &n);
 	hq_set_moves(h, &op, moves, MIN(n, SLICES_OF_CARD));

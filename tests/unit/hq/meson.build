@@ -3,7 +3,8 @@ wants_fixture = declare_dependency(
   dependencies: [hq_core, cmocka])
 
 foreach name : ['card_change', 'clock_vote', 'incarnation_end', 'refill', 'refold', 'refold_moves', 'revival',
-    'pause_change', 'reward', 'succession', 'tiers', 'wants', 'wants_faults', 'wants_receipt']
+    'pause_change', 'reward', 'succession', 'tiers', 'wants', 'wants_faults', 'wants_order',
+    'wants_receipt']
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: wants_fixture),
     suite: 'unit', protocol: 'tap', env: test_env)

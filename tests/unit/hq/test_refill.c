@@ -103,6 +103,7 @@ static void only_another_stores_surplus_is_a_return_that_causes_a_refill(void **
 
 static void a_short_pool_is_granted_only_if_no_return_is_coming(void **state)
 {
+	static struct spending_order order;
 	static struct account pool;
 	struct wants_account a = {
 		.is_active = true,
@@ -121,9 +122,9 @@ static void a_short_pool_is_granted_only_if_no_return_is_coming(void **state)
 						       .principal = 18000,
 						       .expires = LOT_NEVER,
 						       .principal_expires = LOT_NEVER };
-	assert_int_equal(refill_decide(&c).amount, 0);
+	assert_int_equal(refill_decide(&c, &order).amount, 0);
 	a.holders[0].is_reachable = false;
-	assert_int_equal(refill_decide(&c).amount, 18000);
+	assert_int_equal(refill_decide(&c, &order).amount, 18000);
 }
 
 int main(void)
