@@ -79,3 +79,6 @@ endforeach
 test('sim_scenes',
   executable('test_sim_scenes', 'test_scenes.c', 'scene.c', dependencies: [sim, cmocka]),
   suite: 'sim', protocol: 'tap', env: test_env)
+test('sim_one_store',
+  executable('test_sim_one_store', 'test_one_store.c', 'scene.c', dependencies: [sim, cmocka]),
+  args: [n_seeds], suite: 'sim', protocol: 'tap', env: test_env, timeout: 300)

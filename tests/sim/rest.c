@@ -58,10 +58,10 @@ static bool keeps_too_much(const struct host *b, size_t member)
 	if (!row->is_known || host_is_replaced(b))
 		return false;
 	account_balance(a, world_today(b->w), &here);
-	if (a->usual_store == ACCOUNT_USUAL_HERE)
+	if (a->usual_store == ACCOUNT_USUAL_HERE && b->agent->wants.wait_ms > 0)
 		keep = rules_target(type, here.principal + here.bonus + a->elsewhere.principal +
 						  a->elsewhere.bonus);
-	else if (a->usual_store == ACCOUNT_USUAL_UNNAMED && a->home_store[0] == '\0')
+	else if (a->usual_store != ACCOUNT_USUAL_ELSEWHERE && account_is_home_or_usual(a))
 		keep = type->offline_keep;
 	return here.principal + here.bonus > keep;
 }
