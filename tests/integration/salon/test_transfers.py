@@ -101,7 +101,6 @@ class Package(TransferCase):
 
 
 @pytest.mark.slow
-@pytest.mark.without_refills("the reserve splits a lot in proportion, which changes what a sale takes of its bonus")
 class Transfers(TransferCase):
     def test_only_hq_refunds_a_package_and_only_to_the_receiver(self):
         giver, receiver = self.new_card(), self.new_card()

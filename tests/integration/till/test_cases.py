@@ -50,7 +50,6 @@ class Table:
             print("  ".join(cell.ljust(w) for cell, w in zip(row, widths)).rstrip())
 
 
-@pytest.mark.without_refills("the reserve splits a lot in proportion, which changes what a sale takes of its bonus")
 class Cases(unittest.TestCase):
     """One chain with one store."""
 
