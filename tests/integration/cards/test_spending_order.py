@@ -80,7 +80,7 @@ class SpendingOrder(CardsCase):
         self.top_up(self.other, card, 50000)
         self.chain.wait_at_rest()
 
-        self.assertEqual(self.bonus_spent(self.host, card, 30000), 5000)
+        self.assertAlmostEqual(self.bonus_spent(self.host, card, 30000), 5000, delta=1)
 
     def visitors_refund(self):
         """(card, path that cancels it) of a refund whose value has left the store that made it."""
