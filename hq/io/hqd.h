@@ -147,7 +147,7 @@ struct hq_stream {
 		HQ_STATUS_REPORTING
 	} written;
 	int64_t linked_ms; /* when its relay last said that it is linked, by hq_mono_ms() */
-	int64_t closed_ms; /* likewise, that the host has closed its connection; 0: never */
+	bool is_closed; /* the host has closed its connection to the relay */
 	uint8_t health_hash[32]; /* of the newest Health that it signed */
 	struct health_keys {
 		uint8_t sign_key[SIGN_KEY_BYTES]; /* the host's */

@@ -399,8 +399,7 @@ bool streams_is_closed(const struct hqd *h, const struct hq_stream *s)
 {
 	const struct hq_region *r = streams_find_region((struct hqd *)(uintptr_t)h, s->region);
 
-	return r == NULL || r->is_closed ||
-	       (s->closed_ms != 0 && s->closed_ms >= s->linked_ms && s->closed_ms >= s->heard_ms);
+	return r == NULL || r->is_closed || s->is_closed;
 }
 
 int64_t streams_verified_ms(const struct hqd *h)

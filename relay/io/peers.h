@@ -25,6 +25,7 @@ struct peer {
 	uint8_t sign_pub[SIGN_KEY_BYTES];
 	uint8_t curve_pub[LINK_KEY_BYTES];
 	bool is_listed;
+	bool is_closed; /* its host has closed its connection, and has sent no hello since */
 	bool hands_back, is_asked_back; /* its program answers AskBack; it owes us that answer */
 	struct position hello_down; /* where its down log ended at its last hello */
 	bool is_fenced; /* its host was replaced: it may still deliver, but is no store any more */

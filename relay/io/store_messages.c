@@ -54,6 +54,38 @@ static bool hello_is_of(const Trib__V1__HelloPayload *h, const struct relayd *d,
 	       h->journal != NULL && h->down != NULL;
 }
 
+/* The core ends a link only after its timeout, because the host may be back in a moment. But HQ must stop its refills
+ * at once (AV3). */
+static void report_link(struct relayd *d, struct peer *p, bool is_closed)
+{
+	Trib__V1__HostLink m = TRIB__V1__HOST_LINK__INIT;
+	Trib__V1__Stream stream = TRIB__V1__STREAM__INIT;
+	Trib__V1__Envelope e;
+
+	if (p->is_closed == is_closed)
+		return;
+	p->is_closed = is_closed;
+	m.is_closed = is_closed;
+	stream.direction = TRIB__V1__DIRECTION__DOWN;
+	stream.node = p->node;
+	stream.incarnation = p->incarnation;
+	m.stream = &stream;
+	envelope_init(&e);
+	e.body_case = TRIB__V1__ENVELOPE__BODY_HOST_LINK;
+	e.host_link = &m;
+	if (relay_hq(d->core) == RELAY_HQ_OPEN)
+		relayd_send_to_hq(d, &e);
+}
+
+void relayd_on_store_closed(void *ctx, const char *user_id)
+{
+	struct relayd *d = ctx;
+	struct peer *p = peers_find_user(&d->peers, user_id);
+
+	if (p != NULL && p->is_listed)
+		report_link(d, p, true);
+}
+
 static void on_hello(struct relayd *d, struct peer *p, const Trib__V1__Hello *m)
 {
 	struct relay_event ev = { .kind = RELAY_STORE_HELLO };
@@ -218,6 +250,7 @@ static void on_body(struct relayd *d, struct peer *p, const Trib__V1__Envelope *
 
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENVELOPE__BODY_HELLO:
+		report_link(d, p, false);
 		on_hello(d, p, e->hello);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_BATCH:
@@ -277,24 +310,4 @@ void relayd_on_store_message(void *ctx, const struct link_peer *from, const uint
 	} else if (!relayd_pass_incarnation_request(d, from, e)) {
 		on_body(d, p, e);
 	}
-}
-
-/* The core ends the link only after its timeout, because the host may be back in a moment. But HQ must stop its
- * refills now (AV3). */
-void relayd_on_store_closed(void *ctx, const char *user_id)
-{
-	struct relayd *d = ctx;
-	const struct peer *p = peers_find_user(&d->peers, user_id);
-	Trib__V1__Stream stream = TRIB__V1__STREAM__INIT;
-	Trib__V1__Envelope e;
-
-	if (p == NULL || !p->is_listed || relay_hq(d->core) != RELAY_HQ_OPEN)
-		return;
-	stream.direction = TRIB__V1__DIRECTION__DOWN;
-	stream.node = p->node;
-	stream.incarnation = p->incarnation;
-	envelope_init(&e);
-	e.body_case = TRIB__V1__ENVELOPE__BODY_CLOSED;
-	e.closed = &stream;
-	relayd_send_to_hq(d, &e);
 }

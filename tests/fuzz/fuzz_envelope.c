@@ -111,7 +111,7 @@ static void read_payloads(const Trib__V1__Envelope *e)
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ASK_BACK:
 	case TRIB__V1__ENVELOPE__BODY_CLONE:
-	case TRIB__V1__ENVELOPE__BODY_CLOSED:
+	case TRIB__V1__ENVELOPE__BODY_HOST_LINK:
 	case TRIB__V1__ENVELOPE__BODY_PULL:
 	case TRIB__V1__ENVELOPE__BODY_CREDIT:
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:

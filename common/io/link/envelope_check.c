@@ -597,8 +597,8 @@ bool envelope_is_sound(const Trib__V1__Envelope *e)
 		return signed_is_sound(e->backup_report);
 	case TRIB__V1__ENVELOPE__BODY_WATERMARK:
 		return watermark_is_sound(e->watermark);
-	case TRIB__V1__ENVELOPE__BODY_CLOSED:
-		return stream_is_sound(e->closed);
+	case TRIB__V1__ENVELOPE__BODY_HOST_LINK:
+		return stream_is_sound(e->host_link->stream);
 	case TRIB__V1__ENVELOPE__BODY_PRESENT:
 		return present_is_sound(e->present);
 	case TRIB__V1__ENVELOPE__BODY_CLONE:

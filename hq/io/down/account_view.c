@@ -298,7 +298,8 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 		ret->has_stranded |= stream != NULL && !stream->is_active && part.wanted > 0;
 		if (stream == NULL || !stream->is_active)
 			continue; /* the pool; or stranded: nobody can be asked for it */
-		while (n_held < ACCOUNT_MAX_SLICES &&
+		/* Without its slices, nothing waits for a store that was shut down (W9, AV11). */
+		while (n_held < ACCOUNT_MAX_SLICES && !streams_is_closed(v->h, stream) &&
 		       read_slice(&part.slices, part.unit, &held[n_held]))
 			n_held++;
 		/* An account in quarantine at the store: what it returned would be, too. */

@@ -148,6 +148,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq)
 {
 	s->is_presented = true;
+	s->is_closed = false; /* the relay could not report a new connection while HQ was away */
 	s->presented_seq = down_seq;
 	s->down_skip_seq = 0;
 	h->up->stream_linked(s);
@@ -227,15 +228,16 @@ static void on_ack(struct hqd *h, struct hq_region *r, const Trib__V1__Ack *m)
 	relays_send_down(s);
 }
 
-static void on_host_closed(struct hqd *h, const struct hq_region *r, const Trib__V1__Stream *m)
+static void on_host_link(struct hqd *h, const struct hq_region *r, const Trib__V1__HostLink *m)
 {
-	struct hq_stream *s = streams_find(h, m->node, m->incarnation);
+	struct hq_stream *s = streams_find(h, m->stream->node, m->stream->incarnation);
 
 	if (s == NULL || !streams_is_served_by(s, r))
 		return;
-	s->closed_ms = hq_mono_ms();
-	log_event(LOG_LEVEL_INFO, "store_closed_link", "store=%s incarnation=%u", s->code,
-		  s->incarnation);
+	s->is_closed = m->is_closed;
+	if (s->is_closed)
+		log_event(LOG_LEVEL_INFO, "store_closed_link", "store=%s incarnation=%u", s->code,
+			  s->incarnation);
 }
 
 static void on_pull(struct hqd *h, struct hq_region *r, const Trib__V1__Pull *m)
@@ -347,8 +349,8 @@ static void dispatch(struct hqd *h, struct hq_region *r, const Trib__V1__Envelop
 	case TRIB__V1__ENVELOPE__BODY_ACK:
 		on_ack(h, r, e->ack);
 		break;
-	case TRIB__V1__ENVELOPE__BODY_CLOSED:
-		on_host_closed(h, r, e->closed);
+	case TRIB__V1__ENVELOPE__BODY_HOST_LINK:
+		on_host_link(h, r, e->host_link);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_PULL:
 		on_pull(h, r, e->pull);

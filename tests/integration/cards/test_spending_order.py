@@ -104,6 +104,7 @@ class SpendingOrder(CardsCase):
         log = pathlib.Path(self.chain.log("hq"))
         self.chain.wait_at_rest()
         before = log.read_text("utf-8").count(event)
+        self.top_up(self.host, self.opened(), 100)  # HQ may book it after the close
         self.chain.kill(node)
         try:
             wait_until(lambda: log.read_text("utf-8").count(event) > before)
