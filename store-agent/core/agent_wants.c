@@ -254,12 +254,15 @@ static bool may_cancel_final_refund(const struct agent_command *c, const struct 
 	       e->refund_top_up->issued_bonus > 0 && e->refund_top_up->used > 0;
 }
 
-/* Without a PIN, HQ grants a store only the whole lots of its own top-ups (W8). */
-static bool needs_pin(const struct agent *a, const struct till_need *need)
+/* Without a PIN, HQ grants only a whole lot, and only to its issuer and the usual store (W8). */
+static bool needs_pin(const struct agent *a, const struct agent_loaded *l,
+		      const struct till_need *need)
 {
+	bool is_usual = l->has_account && l->account->usual_store == ACCOUNT_USUAL_HERE;
+
 	return need->unit == TRIB__V1__UNIT__UNIT_VALUE && need->amount > 0 &&
 	       (need->lot == 0 || need->is_part || lot_is_issued(need->lot) ||
-		lot_issuer(need->lot) != a->id.node);
+		(!is_usual && lot_issuer(need->lot) != a->id.node));
 }
 
 enum code agent_want_judge_pin(struct agent *a, const struct agent_command *c,
@@ -269,7 +272,7 @@ enum code agent_want_judge_pin(struct agent *a, const struct agent_command *c,
 	const struct agent_want *w = agent_want_find(a, c);
 
 	if ((code != CODE_INSUFFICIENT_HERE && code != CODE_INSUFFICIENT_BALANCE) || w == NULL ||
-	    !w->has_only_facts || w->has_code || c->is_renewal || !needs_pin(a, &w->need))
+	    !w->has_only_facts || w->has_code || c->is_renewal || !needs_pin(a, l, &w->need))
 		return code;
 	if (w->pin.found > PIN_RIGHT && w->pin.found != PIN_USED_UP)
 		return agent_refuse_pin(a, c, &w->pin, out);
@@ -286,7 +289,7 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 		return agent_want_lots(a, c, l->account->id, out);
 	if (!want_of(a, c, l, t, code, facts, &want)) /* any want brings the memberships */
 		return c->verb == AGENT_VERB_REFUND && agent_want_memberships(a, c, l, out);
-	want.has_pin |= c->pin != AGENT_PIN_ABSENT && needs_pin(a, &want.need);
+	want.has_pin |= c->pin != AGENT_PIN_ABSENT && needs_pin(a, l, &want.need);
 	want.has_card = l->card.n == 1;
 	memcpy(want.card, l->card.id, ACCOUNT_ID_BYTES);
 	want.is_pin_open |= want.has_pin && c->pin != AGENT_PIN_RIGHT;
