@@ -125,12 +125,14 @@ static bool is_returning(const struct refill_case *c, const struct wants_holder 
 	return h->stream != c->stream && h->is_reachable && h->amount > c->type->offline_keep_away;
 }
 
-/* True if a refill of this amount would skip what a store is about to return (AV11). */
-static bool skips_return(const struct refill_case *c, int64_t amount, struct spending_order *order)
+/* How much of a refill of this amount should rather be what stores are about to return (AV11). */
+static int64_t sum_awaited(const struct refill_case *c, int64_t amount,
+			   struct spending_order *order)
 {
 	const struct wants_account *a = c->account;
 	const struct holdings_need need = need_of(c, amount);
 	struct holdings_move moves[HOLDINGS_MAX_MOVES];
+	int64_t sum = 0;
 	size_t n;
 
 	spending_order_init(order, a->pool);
@@ -139,7 +141,13 @@ static bool skips_return(const struct refill_case *c, int64_t amount, struct spe
 			spending_order_add(order, h->slices, h->n_slices);
 	}
 	(void)holdings_choose(a->pool, &need, moves, &n);
-	return spending_order_is_broken(order, &need, moves, n);
+	if (!spending_order_is_broken(order, &need, moves, n))
+		return 0;
+	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
+		if (is_returning(c, h))
+			sum += spending_order_claim(order, h->slices, h->n_slices);
+	}
+	return sum;
 }
 
 struct refill_decision refill_decide(const struct refill_case *c, struct spending_order *order)
@@ -166,8 +174,8 @@ struct refill_decision refill_decide(const struct refill_case *c, struct spendin
 	amount = shortfall_of(c->type, pooled + usual.amount + elsewhere, usual.amount,
 			      is_out_of_order(c, &usual, order));
 	/* That return makes the refill due again. After a part now, the rest might not be worth a grant. */
-	if (amount > 0 && is_return_coming && (amount > pooled || skips_return(c, amount, order)))
-		amount = 0;
+	if (amount > 0 && is_return_coming)
+		amount -= amount > pooled ? amount : sum_awaited(c, amount, order);
 	if (amount > pooled)
 		amount = pooled;
 	if (amount > c->quota_left) /* AV7 */

@@ -20,7 +20,7 @@
  *        quota they wait, without an exception.
  *   AV10 HQ refills no blocked or merged account.
  *   AV11 The usual store gets what a sale takes first. If the pool has some of that, the store is refilled up to its
- *        target, however little it lacks. If another store is about to return some of it, the refill waits.
+ *        target, however little it lacks. The refill leaves room for what another store is about to return of it.
  *
  * AV8 is in the agent's journal_pin.c, and AV9 in its agent_refund.c. */
 #ifndef TRIB_HQ_REFILL_H

@@ -232,6 +232,8 @@ static bool may_ask(struct subject *s, uint32_t stream, bool is_retry)
 
 	if (r == NULL)
 		return !is_retry && s->n_recalls < WANTS_MAX_RECALLS;
+	if (r->amount == 0) /* W9: it was for the order's sake, and had less time */
+		return !is_retry;
 	return r->state == (is_retry ? RECALL_FAILED : RECALL_GIVEN);
 }
 
@@ -268,7 +270,7 @@ static int64_t amount_to_recall(struct subject *s, const struct wants_holder *h,
 }
 
 /* Recall `lacking` in all from holders, less what earlier recalls may still bring. Returns how many
- * stores may still give something.
+ * stores may still give something. A store that is asked also gives its part of t->order.skipped (W9).
  *
  * We go through the holders twice, and retry failed recalls only the second time. Otherwise a large
  * holder whose down log cannot be written would keep us from asking the others. */
@@ -286,12 +288,14 @@ static size_t recall(struct wants *t, struct subject *s, const struct wants_acco
 	}
 	for (size_t i = 0; i < 2 * a->n_holders && lacking > 0; i++) {
 		const struct wants_holder *h = &a->holders[i % a->n_holders];
-		int64_t amount = amount_to_recall(s, h, lacking);
+		int64_t amount = amount_to_recall(s, h, lacking), skipped;
 
 		if (h->stream == w->asked.stream || h->amount <= 0 ||
 		    !may_ask(s, h->stream, i >= a->n_holders) || out->n + 4 > WANTS_MAX_EFFECTS ||
 		    !wants_may_recall(t, h->stream, h->is_reachable, out))
 			continue;
+		skipped = spending_order_claim(&t->order, h->slices, h->n_slices);
+		amount = skipped > amount ? skipped : amount;
 		add_recall(t, s, h->stream, amount, w->deadline_ms, out);
 		note_recall(s, h->stream, amount);
 		lacking -= amount;
@@ -372,34 +376,46 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 
 /* ---- the spending order (W9) ---- */
 
-/* True if the moves of the table skip what a store in reach holds. */
-static bool breaks_order(struct wants *t, const struct wants_asked *asked,
-			 const struct wants_account *a, const struct holdings_need *need)
+/* True if the moves of the table skip what a store in reach holds, and the want may still wait for that.
+ * t->order.skipped then has what is to be recalled now. */
+static bool breaks_order(struct wants *t, uint32_t i, const struct wants_account *a,
+			 const struct holdings_need *need)
 {
+	const struct want *w = &t->wants[i];
+	bool is_broken = w->order != ORDER_ENDED && t->now_ms < wants_half_time_ms(w);
+
 	spending_order_init(&t->order, a->pool);
-	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
-		if (h->is_reachable && h->stream != asked->stream)
+	for (size_t k = 0; k < a->n_holders && is_broken; k++) {
+		const struct wants_holder *h = &a->holders[k];
+
+		if (h->is_reachable && h->stream != w->asked.stream)
 			spending_order_add(&t->order, h->slices, h->n_slices);
 	}
-	return spending_order_is_broken(&t->order, need, t->moves, t->n_moves);
+	is_broken = is_broken && spending_order_is_broken(&t->order, need, t->moves, t->n_moves) &&
+		    wants_has_room_for_skipped(t, i, a);
+	if (!is_broken || w->order != ORDER_UNTRIED)
+		t->order.n_skipped = 0;
+	return is_broken;
 }
 
-/* The recalls are noted without their amounts. So if the pool is short, recall() asks for all that it lacks, and does
- * not rely on a store that may have just gone offline. */
+/* Recall t->order.skipped. These recalls are noted without an amount, so that no want relies on them. */
 static void recall_skipped(struct wants *t, struct subject *s, const struct wants_account *a,
-			   uint64_t until_ms, struct wants_effects *out)
+			   struct wants_effects *out)
 {
+	const struct want *w = &t->wants[s->first];
+
 	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {
+		const struct recall *r = find_recall(s, h->stream);
 		int64_t amount;
 
-		if (!h->is_reachable || h->stream == t->wants[s->first].asked.stream)
+		if (!h->is_reachable || h->stream == w->asked.stream)
 			continue;
 		amount = spending_order_claim(&t->order, h->slices, h->n_slices);
-		if (amount == 0 || !may_ask(s, h->stream, false) ||
-		    2 * (out->n + 4) > WANTS_MAX_EFFECTS ||
+		if (amount == 0 || (r != NULL && r->state == RECALL_OPEN) ||
+		    !may_ask(s, h->stream, false) || out->n + 4 > WANTS_MAX_EFFECTS ||
 		    !wants_may_recall(t, h->stream, h->is_reachable, out))
 			continue;
-		add_recall(t, s, h->stream, amount, until_ms, out);
+		add_recall(t, s, h->stream, amount, wants_half_time_ms(w), out);
 		note_recall(s, h->stream, 0);
 	}
 }
@@ -414,29 +430,12 @@ static bool is_answer_due(const struct subject *s)
 	return s->is_dirty;
 }
 
-/* Recall what the moves of the table skip, which are `here` in all. Returns whether the want waits for that. */
-static bool awaits_skipped(struct wants *t, struct subject *s, const struct wants_account *a,
-			   const struct holdings_need *need, int64_t here,
-			   struct wants_effects *out)
-{
-	struct want *w = &t->wants[s->first];
-	uint64_t half_ms = wants_half_time_ms(w);
-
-	if (w->order == ORDER_ENDED || t->now_ms >= half_ms ||
-	    !breaks_order(t, &w->asked, a, need) || !wants_has_room_for_skipped(t, s->first, a))
-		return false;
-	if (w->order == ORDER_UNTRIED)
-		recall_skipped(t, s, a, here < need->amount ? w->deadline_ms : half_ms, out);
-	w->order = is_answer_due(s) ? ORDER_AWAITED : ORDER_ENDED;
-	return w->order == ORDER_AWAITED;
-}
-
 /* ---- value and points of any lot ---- */
 
 static void judge_value(struct wants *t, struct subject *s, const struct wants_account *a,
 			struct wants_effects *out)
 {
-	const struct want *w = &t->wants[s->first];
+	struct want *w = &t->wants[s->first];
 	const struct holdings_need need = { .unit = w->asked.unit,
 					    .amount = w->asked.shortfall,
 					    .today = w->asked.today,
@@ -444,17 +443,24 @@ static void judge_value(struct wants *t, struct subject *s, const struct wants_a
 	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
 	int64_t most = in_reach(&w->asked, a, here);
 	bool has_hope = most >= need.amount || w->asked.takes_less; /* W6 */
+	bool is_broken, is_awaited = false;
 
 	if (has_hope && !may_take(t, s, a, (most < need.amount ? most : need.amount) - here, out))
 		return;
-	if (has_hope && awaits_skipped(t, s, a, &need, here, out) && here == need.amount) {
+	is_broken = has_hope && breaks_order(t, s->first, a, &need);
+	if (has_hope && here < need.amount && !is_over(t, w))
+		is_awaited = recall(t, s, a, need.amount - here, out) > 0; /* W3 */
+	if (is_broken) {
+		recall_skipped(t, s, a, out);
+		w->order = is_answer_due(s) ? ORDER_AWAITED : ORDER_ENDED;
+		is_awaited |= w->order == ORDER_AWAITED && here == need.amount;
+	}
+	if (is_awaited) {
 		wait(t, s, out);
 	} else if (here == need.amount || (here > 0 && is_over(t, w) && w->asked.takes_less)) {
 		grant(t, s, a, out);
 	} else if (is_over(t, w)) {
 		end_front(t, s, WANTS_SHORT, out);
-	} else if (has_hope && recall(t, s, a, w->asked.shortfall - here, out) > 0) {
-		wait(t, s, out); /* W3 */
 	} else if (a->is_sweep_awaited) {
 		wants_account_on_failed(t, s->first, out); /* no event reports a sweep */
 	} else {

@@ -63,7 +63,7 @@ enum recall_state {
 
 struct recall {
 	uint32_t stream;
-	int64_t amount;
+	int64_t amount; /* 0: only the spending order needs it (W9) */
 	enum recall_state state;
 };
 

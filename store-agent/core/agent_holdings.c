@@ -27,6 +27,12 @@ static int64_t value_of(const struct account *acc, int32_t today)
 	return here.principal + here.bonus;
 }
 
+/* True also in the home, while HQ has named no usual store. */
+static bool is_usual(const struct account *acc)
+{
+	return acc->usual_store != ACCOUNT_USUAL_ELSEWHERE && account_is_home_or_usual(acc);
+}
+
 /* The keep rules. Until HQ has named a usual store, the home gives no reserve. Neither does a
  * store that never asks HQ, because it could not fetch the reserve for a sale. */
 static int64_t keep_of(const struct agent *a, const struct account *acc,
@@ -37,9 +43,7 @@ static int64_t keep_of(const struct agent *a, const struct account *acc,
 	if (acc->usual_store == ACCOUNT_USUAL_HERE && a->wants.wait_ms > 0)
 		return rules_target(type, value_of(acc, today) + acc->elsewhere.principal +
 						  acc->elsewhere.bonus);
-	if (acc->usual_store != ACCOUNT_USUAL_ELSEWHERE && account_is_home_or_usual(acc))
-		return type->offline_keep;
-	return type->offline_keep_away;
+	return is_usual(acc) ? type->offline_keep : type->offline_keep_away;
 }
 
 static bool keeps_nothing(const struct agent *a, const struct account *acc)
@@ -96,8 +100,8 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 	return n;
 }
 
-/* Choose what the keep rules don't let stay: what a sale would take last. Of an account that is idle or leaving, that is
- * all its value, and once that is gone, its points. Packages and coupons go only if the account is leaving
+/* Choose what the keep rules don't let stay. The usual store keeps what a sale takes first, and any other store what
+ * a sale takes last. Of an account that is idle or leaving, all value goes, and once that is gone, its points. Packages and coupons go only if the account is leaving
  * (EN2), or if this store is ONLINE. */
 static size_t choose_surplus(const struct agent *a, const struct agent_command *c,
 			     const struct agent_loaded *l, const struct till_context *t,
@@ -109,7 +113,7 @@ static size_t choose_surplus(const struct agent *a, const struct agent_command *
 		.amount = value_of(l->account, t->today) -
 			  (is_all ? 0 : keep_of(a, l->account, t->rules, t->today)),
 		.today = t->today,
-		.order = HOLDINGS_LATEST_FIRST,
+		.order = is_usual(l->account) ? HOLDINGS_LATEST_FIRST : HOLDINGS_SOONEST_FIRST,
 		.consumption = consumption_of(l, t),
 	};
 	size_t n;

@@ -127,6 +127,36 @@ static void a_short_pool_is_granted_only_if_no_return_is_coming(void **state)
 	assert_int_equal(refill_decide(&c, &order).amount, 18000);
 }
 
+static void a_refill_leaves_room_for_a_bonus_that_is_coming_back(void **state)
+{
+	static struct spending_order order;
+	static struct account pool;
+	Trib__V1__AccountType type = *rules_account_type(NULL, "default");
+	struct slice s = { .lot = lot_id(A, 1, 1),
+			   .unit = TRIB__V1__UNIT__UNIT_VALUE,
+			   .issuer = A,
+			   .expires = LOT_NEVER,
+			   .principal_expires = LOT_NEVER,
+			   .issued_principal = 50000,
+			   .issued_bonus = 10000,
+			   .principal = 50000 };
+	const struct wants_account a = { .is_active = true,
+					 .pool = &pool,
+					 .n_holders = 1,
+					 .holders = { { A, 10000, true, 0, 1, &s } } };
+	const struct refill_case c = {
+		.type = &type, .account = &a, .stream = B, .is_online = true, .quota_left = HELD_MAX
+	};
+
+	(void)state;
+	assert_int_equal(account_put(&pool, &s), 0);
+	s.principal = 0;
+	s.bonus = 10000;
+	assert_int_equal(refill_decide(&c, &order).amount, 40000);
+	type.consumption = TRIB__V1__CONSUMPTION__CONSUME_BONUS_FIRST;
+	assert_int_equal(refill_decide(&c, &order).amount, 30000);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -135,6 +165,7 @@ int main(void)
 		cmocka_unit_test(only_a_grant_with_the_present_pin_to_the_same_host_counts),
 		cmocka_unit_test(only_another_stores_surplus_is_a_return_that_causes_a_refill),
 		cmocka_unit_test(a_short_pool_is_granted_only_if_no_return_is_coming),
+		cmocka_unit_test(a_refill_leaves_room_for_a_bonus_that_is_coming_back),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

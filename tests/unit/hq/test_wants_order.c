@@ -179,9 +179,9 @@ static void a_short_pool_does_not_rely_on_the_store_with_the_sooner_lot(void **s
 	put_in_store(d, 4, slice_of(2, SOON, 250, 50));
 	want(d, 200);
 	assert_int_equal(d->fx.n, 2);
-	assert_int_equal(d->fx.list[0].stream, 4);
-	assert_int_equal(d->fx.list[1].stream, 3);
-	assert_int_equal(d->fx.list[1].amount, 200);
+	assert_int_equal(d->fx.list[0].stream, 3);
+	assert_int_equal(d->fx.list[0].amount, 200);
+	assert_int_equal(d->fx.list[1].stream, 4);
 
 	put_in_pool(d, slice_of(1, LOT_NEVER, 167, 33));
 	answer(d, 3, 1, WANTS_RECALL_GIVEN, 0);
@@ -190,6 +190,37 @@ static void a_short_pool_does_not_rely_on_the_store_with_the_sooner_lot(void **s
 	wait_for_it(d);
 	read_it(d);
 	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 200);
+}
+
+static void a_short_pool_needs_one_recall_for_the_amount_and_the_order(void **state)
+{
+	struct wants_fixture *d = *state;
+	const struct wants_effect *e;
+
+	put_in_store(d, 3, slice_of(2, SOON, 500, 100));
+	put_in_store(d, 4, slice_of(3, LOT_NEVER, 50, 0));
+	put_in_pool(d, slice_of(1, LOT_NEVER, 200, 0));
+	want(d, 300);
+	e = only(d, WANTS_DO_RECALL);
+	assert_int_equal(e->amount, 300);
+	assert_int_equal(e->ttl_ms, TTL_MS);
+}
+
+static void a_recall_for_the_order_keeps_no_other_want_from_asking_the_store(void **state)
+{
+	struct wants_fixture *d = *state;
+	uint32_t first;
+
+	begin_bonus_first(d);
+	want(d, 200);
+	ask(d, value(2, 7, 300));
+	wait_for_it(d);
+	read_it(d);
+	first = only(d, WANTS_DO_GRANT)->want;
+	d->pool.n_slices = 0;
+	store_it(d, first, 1);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 300);
 }
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, wants_fixture_set_up, wants_fixture_tear_down)
@@ -207,6 +238,8 @@ int main(void)
 		TEST(an_answer_that_is_booked_while_the_account_is_read_is_seen),
 		TEST(nothing_is_recalled_that_a_quota_would_refuse_in_place_of_the_reserve),
 		TEST(a_short_pool_does_not_rely_on_the_store_with_the_sooner_lot),
+		TEST(a_short_pool_needs_one_recall_for_the_amount_and_the_order),
+		TEST(a_recall_for_the_order_keeps_no_other_want_from_asking_the_store),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
