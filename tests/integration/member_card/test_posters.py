@@ -127,6 +127,17 @@ class Posters(PaymentCase, MemberCodes):
 
         self.assertEqual((never_typed, typed_once), ("pin_unavailable", "sold"))
 
+    def test_a_member_who_declines_paying_without_the_pin_is_told_of_it_when_the_pin_cannot_be_checked(self):
+        visitor, member, _ = self.join_and_top_up()
+        sale = {"order_no": "told", "account": member["account"], "amount": 4345, "pin": PIN}
+
+        with self.chain.offline(self.chain.store(A)):
+            error = self.chain.till(A, "POST", "/v1/sales", sale)[2]["error"]
+
+        self.assertIn("付款需输入密码", visitor.get("/").text)
+        self.assertEqual(error["code"], "pin_unavailable")
+        self.assertIn("免密支付", error["message"]["zh"])
+
     def test_a_refund_leaves_the_home_s_column(self):
         _, member, number = self.join_and_top_up()
         before = self.figures()

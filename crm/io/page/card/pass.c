@@ -14,6 +14,9 @@
 #include "crm/io/providers/provider.h"
 
 #define PASS_DIGITS_MAX 80
+/* HQ learns of a new account a moment after the store ONLINE has opened it. */
+#define OPENING_TRIES 25
+#define OPENING_WAIT_S 0.2
 
 /* ---- the cookie: a hash of the account, and the pass ---- */
 
@@ -99,6 +102,20 @@ static void add_terms(struct page_request *r)
 		"This holds for this phone, for 180 days. Lock your phone, and send nobody a picture of the code."));
 }
 
+void pass_add_checkbox(struct page_request *r)
+{
+	if (pass_limit_minor(r) == 0)
+		return;
+	html(r, "<label class=choice><input type=checkbox name=pass value=yes%s>",
+	     page_has(r, "pass", "yes") ? " checked" : "");
+	html(r,
+	     tr(r, "在本机开启免密支付：出示会员码即可付款，常用门店和其他门店每天各 %s 以内",
+		"Pay by my member code on this phone, without the PIN: up to %s a day in my usual store, and as "
+		"much in all others"),
+	     offer_yuan(pass_limit_minor(r)).text);
+	html(r, "</label>");
+}
+
 static void add_form(struct page_request *r)
 {
 	html_begin_form(r, "/pass");
@@ -164,12 +181,18 @@ static void refuse_locked(struct page_request *r)
 	page_show_pass(r);
 }
 
+static bool keep_pass(struct page_request *r, const json_t *answer)
+{
+	if (has_result(answer, "ok"))
+		set_cookie(r, contact_key_hash("pass", r->account).hex, json_text(answer, "pass"),
+			   json_integer_value(json_object_get(answer, "max_age_s")));
+	return has_result(answer, "ok");
+}
+
 static void on_uncounted(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
-	if (has_result(r->kept, "ok")) {
-		set_cookie(r, contact_key_hash("pass", r->account).hex, json_text(r->kept, "pass"),
-			   json_integer_value(json_object_get(r->kept, "max_age_s")));
+	if (keep_pass(r, r->kept)) {
 		page_redirect(r, "/");
 	} else if (has_result(r->kept, "pin_locked")) {
 		refuse_locked(r);
@@ -227,4 +250,40 @@ void page_drop_pass(struct page_request *r)
 {
 	pass_drop(r);
 	page_redirect(r, "/");
+}
+
+/* ---- turning it on at registration; the member has just chosen the PIN, so no attempt is counted here ---- */
+
+static void ask_for_first(int revents, void *ctx);
+
+static void on_first(void *ctx, const struct http_result *result)
+{
+	json_t *answer = result->status == 200 ? json_loadb(result->body, result->len, 0, NULL) :
+						 NULL;
+	struct page_request *r = ctx;
+
+	if (keep_pass(r, answer))
+		page_redirect_after_opt_outs(r, "/");
+	else if (has_result(answer, "card_blocked") && ++r->n_tries < OPENING_TRIES)
+		ev_once(r->d->loop, -1, 0, OPENING_WAIT_S, ask_for_first, r);
+	else
+		page_redirect_after_opt_outs(r, "/pass");
+	json_decref(answer);
+}
+
+static void ask_for_first(int revents, void *ctx)
+{
+	struct page_request *r = ctx;
+	char pin[PIN_MAX + 1];
+
+	(void)revents;
+	(void)page_field(r, "pin", pin, sizeof(pin));
+	hq_client_call(r->d, "POST", "/v1/crm/passes",
+		       json_pack("{s:s, s:s}", "account", r->account, "pin", pin), on_first, r);
+	sodium_memzero(pin, sizeof(pin));
+}
+
+void pass_get_first(struct page_request *r)
+{
+	ask_for_first(0, r);
 }

@@ -9,6 +9,13 @@
 /* The `code_limit` of the member's account type; 0 if codes do not pay. Needs offers_load(). */
 int64_t pass_limit_minor(const struct page_request *r);
 
+/* Add the registration's question about a pass, unless codes do not pay. Needs offers_load(). */
+void pass_add_checkbox(struct page_request *r);
+
+/* Get a pass for the new account r->account, with the PIN of the registration's form. Then redirect to the first page,
+ * or to the page that turns the pass on if HQ has given none. */
+void pass_get_first(struct page_request *r);
+
 /* Whether the browser has a pass of the session's account. Only HQ knows whether the pass has ended (MC5). */
 bool pass_is_in_cookie(const struct page_request *r);
 

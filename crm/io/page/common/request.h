@@ -73,6 +73,7 @@ struct page_request {
 	json_t *kept; /* owned, or NULL */
 	json_t *member_code; /* HQ's answer to code_block_fetch(); owned, or NULL */
 	char text[32];
+	unsigned n_tries;
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
 
 	/* Of offers.c. */

@@ -8,7 +8,9 @@
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/online/till_client.h"
+#include "crm/io/page/card/pass.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/common/offers.h"
 #include "crm/io/page/profile/notice.h"
 #include "crm/io/page/profile/profile.h"
 #include "crm/io/page/benefits/promises.h"
@@ -41,6 +43,7 @@ static void show_form(struct page_request *r, const PGresult *stores)
 		      PIN_FIELD " placeholder='The same digits'"));
 	promises_add_field(r);
 	html(r, "</section>");
+	pass_add_checkbox(r);
 	html_consent_checkbox(r, false);
 	html(r, "<small class=terms>%s</small>",
 	     tr(r, "我们保存您的姓名、手机号和生日，用于管理会员账户。",
@@ -57,9 +60,14 @@ static void read_stores(struct page_request *r)
 	stores_read_choices(r, show_form);
 }
 
+static void read_rules(struct page_request *r)
+{
+	offers_load(r, read_stores);
+}
+
 static void read_promises(struct page_request *r)
 {
-	promises_load(r, read_stores);
+	promises_load(r, read_rules);
 }
 
 void page_show_registration(struct page_request *r)
@@ -74,7 +82,11 @@ void page_show_registration(struct page_request *r)
 static void on_signed_in(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
-	if (!page_has(r, "consent", "yes") || page_lift_opt_outs(r, "marketing"))
+	if (page_has(r, "consent", "yes") && !page_lift_opt_outs(r, "marketing"))
+		return;
+	if (page_has(r, "pass", "yes"))
+		pass_get_first(r);
+	else
 		page_redirect_after_opt_outs(r, "/");
 }
 
@@ -88,6 +100,7 @@ static void on_opened(void *ctx, const struct http_result *result)
 
 	if (account_parse(json_text(answer, "account"), id) == 0) {
 		FAULT_POINT("crm.page_after_opening");
+		account_format(id, r->account);
 		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 		page_sign_in(r, r->account_hex, on_signed_in);
 	} else if (strcmp(code, "key_reused") == 0) {
