@@ -54,7 +54,8 @@ CREATE TABLE trib.card (
 	card uuid PRIMARY KEY,         -- the keyed hash of its number, as in trib.card_state
 	account uuid NOT NULL,         -- after all merges
 	sealed bytea NOT NULL,         -- its number, encrypted
-	masked text NOT NULL
+	masked text NOT NULL,
+	linked_at timestamptz          -- null: it has opened an account
 );
 CREATE INDEX ON trib.card (account);
 CREATE INDEX ON trib.card (right(masked, 4));

@@ -125,8 +125,21 @@ CREATE TABLE trib.queued_pin (
 	amount bigint NOT NULL,
 	granted bigint NOT NULL DEFAULT 0,
 	is_wrong boolean NOT NULL,
+	earlier_of uuid,               -- the account, if one of its rows of trib.earlier_pin has allowed the order
+	earlier_at timestamptz,        -- and when
 	PRIMARY KEY (store, order_no)
 );
+CREATE INDEX ON trib.queued_pin (store, earlier_at) WHERE earlier_at IS NOT NULL;
+
+-- What guarded an account before its PIN changed or it was merged, for orders that were queued until then (SF7).
+CREATE TABLE trib.earlier_pin (
+	account uuid NOT NULL,
+	until timestamptz NOT NULL,
+	has_pin boolean NOT NULL,      -- these two as in trib.account
+	pin_sealed bytea,
+	PRIMARY KEY (account, until)
+);
+CREATE INDEX ON trib.earlier_pin (until);
 
 -- The member codes whose tags HQ has accepted lately, each with its one order (MC3). The amounts are in fen.
 CREATE TABLE trib.code_use (

@@ -11,6 +11,9 @@ enum pin_found { /* as Trib__V1__PinCheck */
 	PIN_LOCKED,
 	PIN_REFUSED,
 	PIN_USED_UP,
+	PIN_MISSING, /* these three are only of a queued order (SF7) */
+	PIN_CARD_UNUSED,
+	PIN_CARD_BLOCKED,
 };
 
 struct pin_verdict {

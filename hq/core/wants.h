@@ -163,12 +163,13 @@ struct wants_asked {
 	bool is_own_lot; /* the store has issued `lot` */
 	bool is_renewal; /* it is from `renewal_store`, and names no lot */
 	bool is_pin_open; /* the store has not checked a PIN itself */
-	bool has_pin;
+	bool has_pin; /* always, for a queued order: HQ judges even one without a PIN (SF7) */
 	bool is_code; /* that PIN is `code`, and not `pin` */
 	uint8_t pin[WANTS_PIN_BYTES]; /* sealed */
 	struct wants_code code;
 	char queued_order[ORDER_NO_MAX + 1]; /* for which the PIN is sealed (SF3); or "" */
-	int64_t queued_amount;
+	int64_t queued_amount, queued_ms;
+	bool is_queued_by_account, is_queued_with_pin;
 };
 
 /* A store, and how much it holds of what the want asks for. */

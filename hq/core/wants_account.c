@@ -510,6 +510,8 @@ static void judge_facts(struct wants *t, struct subject *s, const struct wants_a
 
 static bool is_guarded(const struct wants_asked *asked, const struct wants_account *a)
 {
+	if (asked->queued_order[0] != '\0')
+		return a->is_active;
 	return asked->is_code || (a->has_pin && (asked->is_pin_open || !a->has_only_verifier));
 }
 

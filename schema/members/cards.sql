@@ -775,8 +775,8 @@ $$;
 CREATE OR REPLACE FUNCTION trib.link_card(i trib.card_item) RETURNS void LANGUAGE sql AS $$
 	SELECT trib.set_card(i, i.new_card, 0);
 	UPDATE trib.card_state SET account = i.account, masked = i.masked WHERE card = i.new_card;
-	INSERT INTO trib.card (card, account, sealed, masked)
-	VALUES (i.new_card, trib.root(i.account), i.sealed, i.masked)
+	INSERT INTO trib.card (card, account, sealed, masked, linked_at)
+	VALUES (i.new_card, trib.root(i.account), i.sealed, i.masked, to_timestamp(i.at_ms / 1000.0))
 	ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.card_due (what, account)
@@ -841,12 +841,15 @@ BEGIN
 	JOIN trib.card_state c ON c.card = a.account
 	WHERE i.what = 'merge' AND a.account = i.account AND c.account <> c.card AND a.merged_into IS NULL;
 
+	PERFORM trib.keep_earlier_pin(trib.root(i.account), to_timestamp(i.at_ms / 1000.0))
+	WHERE trib.root(i.account) <> trib.root(stays);
 	PERFORM trib.merge_accounts(
 		trib.root(i.account), trib.root(stays), trib.chain_day(to_timestamp(i.at_ms / 1000.0))
 	)
 	WHERE trib.root(i.account) <> trib.root(stays);
 
 	IF i.pin IS NOT NULL THEN
+		PERFORM trib.keep_earlier_pin(stays, to_timestamp(i.at_ms / 1000.0));
 		UPDATE trib.account
 		SET has_pin = true, pin_sealed = i.pin, pin_no = i.no
 		WHERE account = stays AND coalesce(pin_no, 0) < i.no;

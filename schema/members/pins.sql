@@ -127,12 +127,90 @@ BEGIN
 END
 $$;
 
--- Returns the same for the sealed PIN of a queued order, which a store may send with many wants (SF3). Once it was
--- wrong, it stays so, and is not counted again. The verdict is 5 if `shortfall` exceeds what is left of the order's
--- amount. A right PIN resets no count, because a stolen host could send it between its guesses.
+-- Notes the account's PIN, which is about to change, and deletes such notes after 30 days (SF7).
+CREATE OR REPLACE FUNCTION trib.keep_earlier_pin(of uuid, changed_at timestamptz) RETURNS void LANGUAGE sql AS $$
+	DELETE FROM trib.earlier_pin WHERE until < now() - interval '30 days';
+
+	INSERT INTO trib.earlier_pin (account, until, has_pin, pin_sealed)
+	SELECT account, changed_at, has_pin, pin_sealed
+	FROM trib.account
+	WHERE account = of
+	ON CONFLICT DO NOTHING
+$$;
+
+-- Returns how the card of a queued order stood at `queued_at` (SF7). `of` is its account now. Unless `is_shown`,
+-- `named` is no card, but the account that the order named. `refusal` is null, or an enum pin_found: 7 if nobody had
+-- the card yet, 8 if it was blocked, 6 if its PIN had yet to be set. The other columns describe the PIN of that time,
+-- and the account for which its verifier is sealed.
+CREATE OR REPLACE FUNCTION trib.queued_card(
+	of uuid, named uuid, is_shown boolean, queued_at timestamptz,
+	OUT refusal integer, OUT has_pin boolean, OUT pin_sealed bytea, OUT pin_account uuid, OUT is_earlier_pin boolean
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+	owner uuid := coalesce((SELECT account FROM trib.card_state WHERE card = named AND is_shown), named);
+	-- A card may be opened long before it is sold, so its first value counts too.
+	used_since timestamptz := coalesce(
+		(SELECT linked_at FROM trib.card WHERE card = named AND is_shown),
+		greatest(
+			(SELECT opened_at FROM trib.account WHERE account = named),
+			(SELECT min(issued_at) FROM trib.holding WHERE account = ANY (kin) AND unit = 1) -- value
+		)
+	);
+	last_action text := (
+		SELECT action
+		FROM trib.card_decision
+		WHERE account = ANY (kin) AND card = named AND is_shown AND at <= queued_at
+			AND action IN ('block', 'unblock', 'replace')
+		ORDER BY no + 0 DESC -- keeps the planner from reading the decisions of all accounts
+		LIMIT 1
+	);
+BEGIN
+	refusal := CASE
+		WHEN owner <> ALL (kin) OR used_since IS NULL OR used_since > queued_at THEN 7
+		WHEN last_action <> 'unblock' THEN 8
+	END;
+
+	SELECT e.has_pin, e.pin_sealed, e.account
+	INTO has_pin, pin_sealed, pin_account
+	FROM trib.earlier_pin e
+	WHERE e.account IN (owner, of) AND e.until > greatest(queued_at, now() - interval '30 days')
+	ORDER BY e.account <> owner, e.until
+	LIMIT 1;
+
+	is_earlier_pin := FOUND;
+	IF NOT FOUND THEN
+		SELECT a.has_pin, a.pin_sealed, a.account
+		INTO has_pin, pin_sealed, pin_account
+		FROM trib.account a
+		WHERE a.account = of;
+	END IF;
+	refusal := coalesce(refusal, CASE WHEN pin_sealed = '' THEN 6 END);
+END
+$$;
+
+-- Returns whether an earlier PIN may allow one more queued order of a store. A stolen host can claim any time for an
+-- order. So within 30 days, all such orders together must fit the quotas by which the store queues them.
+CREATE OR REPLACE FUNCTION trib.has_room_for_earlier_pin(of uuid, node integer, queued_order text, queued_amount bigint)
+RETURNS boolean
+LANGUAGE sql STABLE AS $$
+	SELECT (
+		coalesce(sum(amount), 0) + queued_amount > trib.store_quota('queued', node)
+		OR coalesce(sum(amount) FILTER (WHERE earlier_of = of), 0) + queued_amount
+			> trib.store_quota('queued_per_card', node)
+	) IS NOT TRUE
+	FROM trib.queued_pin
+	WHERE store = node AND order_no <> queued_order AND earlier_at > now() - interval '30 days'
+$$;
+
+-- Returns what trib.try_pin() returns, for the sealed PIN of a queued order, which a store may send with many wants
+-- (SF3). Once it was wrong, it stays so, and is not counted again. The verdict is 5 if `shortfall` exceeds what is left
+-- of the order's amount. A right PIN resets no count, because a stolen host could send it between its guesses. With
+-- `is_earlier`, the PIN is one of trib.earlier_pin, and the verdict is 6 beyond its bounds.
 CREATE OR REPLACE FUNCTION trib.try_queued_pin(
 	of uuid, node integer, incarnation_no integer, asked bigint, is_right boolean,
-	queued_order text, queued_amount bigint, shortfall bigint,
+	queued_order text, queued_amount bigint, shortfall bigint, is_earlier boolean,
 	OUT verdict integer, OUT in_a_row integer, OUT lock_ms bigint
 )
 LANGUAGE plpgsql AS $$
@@ -141,6 +219,9 @@ BEGIN
 		verdict := 2;
 		in_a_row := (SELECT failures FROM trib.pin_count WHERE account = of);
 		RETURN;
+	ELSIF is_earlier AND NOT trib.has_room_for_earlier_pin(of, node, queued_order, queued_amount) THEN
+		verdict := 6;
+		RETURN;
 	END IF;
 
 	SELECT t.verdict, t.in_a_row, t.lock_ms
@@ -148,10 +229,15 @@ BEGIN
 	FROM trib.try_pin(of, node, incarnation_no, asked, is_right, true) t;
 
 	IF verdict IN (1, 2) THEN -- right, wrong
-		INSERT INTO trib.queued_pin AS q (store, order_no, amount, is_wrong)
-		VALUES (node, queued_order, queued_amount, NOT is_right)
+		INSERT INTO trib.queued_pin AS q (store, order_no, amount, is_wrong, earlier_of, earlier_at)
+		VALUES (
+			node, queued_order, queued_amount, NOT is_right,
+			CASE WHEN is_earlier AND is_right THEN of END, CASE WHEN is_earlier AND is_right THEN now() END
+		)
 		ON CONFLICT (store, order_no) DO UPDATE
-		SET amount = least(q.amount, excluded.amount), is_wrong = excluded.is_wrong
+		SET amount = greatest(q.granted, least(q.amount, excluded.amount)), is_wrong = excluded.is_wrong,
+			earlier_of = coalesce(q.earlier_of, excluded.earlier_of),
+			earlier_at = coalesce(q.earlier_at, excluded.earlier_at)
 		RETURNING CASE WHEN is_right AND q.granted + shortfall > q.amount THEN 5 ELSE verdict END
 		INTO verdict;
 	END IF;
@@ -196,6 +282,7 @@ BEGIN
 	LOOP
 		IF d.counted IS NULL THEN
 			PERFORM trib.count_added_pin(d.store, d.account, d.at);
+			PERFORM trib.keep_earlier_pin(d.account, least(d.at, now()));
 			UPDATE trib.account
 			SET has_pin = true, pin_sealed = d.sealed
 			WHERE account = d.account AND NOT has_pin;
@@ -331,7 +418,8 @@ CREATE OR REPLACE FUNCTION trib.use_code(
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
-	today date := trib.chain_today();
+	-- The code of a queued order counts on its own day. Any other is at most five minutes old.
+	today date := least(trib.chain_today(), trib.chain_day(to_timestamp(code_s + 300)));
 	used trib.code_use := (SELECT u FROM trib.code_use u WHERE account = of AND made_s = code_s);
 	room bigint := most - trib.counted_by_codes(of, coalesce(used.day, today), code_s);
 BEGIN
@@ -341,9 +429,10 @@ BEGIN
 		RETURN false;
 	END IF;
 
-	-- A call deletes more old rows than it adds, but few, because a till waits.
+	-- A call deletes more old rows than it adds, but few, because a till waits. A queued order's code is
+	-- accepted for 30 days.
 	DELETE FROM trib.code_use
-	WHERE ctid = ANY (ARRAY(SELECT ctid FROM trib.code_use WHERE day < today - 1 ORDER BY day LIMIT 10));
+	WHERE ctid = ANY (ARRAY(SELECT ctid FROM trib.code_use WHERE day < today - 32 ORDER BY day LIMIT 10));
 
 	INSERT INTO trib.code_use AS u (account, made_s, holder, order_no, day, code_limit, amount, counted)
 	VALUES (of, code_s, asker, code_order, today, most, order_amount, order_amount * (NOT needs_grant)::integer)

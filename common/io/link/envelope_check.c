@@ -308,8 +308,7 @@ static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
 
 static bool want_code_is_sound(const Trib__V1__Want *w)
 {
-	if (!has_len(w->code, PIN_CODE_BYTES) || w->has_pin || w->queued_order != NULL ||
-	    !money_is_amount(w->code_amount, 0))
+	if (!has_len(w->code, PIN_CODE_BYTES) || w->has_pin || !money_is_amount(w->code_amount, 0))
 		return false;
 	if (w->card_ask != NULL)
 		return w->code_order == NULL;
@@ -332,7 +331,8 @@ bool want_is_sound(const Trib__V1__Want *w)
 		return false;
 	if (w->queued_order != NULL &&
 	    (w->queued_order[0] == '\0' || !is_text(w->queued_order, ORDER_NO_MAX) ||
-	     !money_is_amount(w->queued_amount, 0) || w->lot != 0 ||
+	     !money_is_amount(w->queued_amount, 0) || !is_time(w->queued_ms) || w->lot != 0 ||
+	     w->card_ask != NULL || !w->has_card ||
 	     (w->shortfall != 0 && w->unit != TRIB__V1__UNIT__UNIT_VALUE)))
 		return false;
 	if (w->receipt != NULL)

@@ -104,13 +104,23 @@ struct pin_question {
 	const PGresult *rows; /* these three say where its sealed verifier is */
 	int row, column;
 	bool is_pin_open; /* as in struct wants_asked */
-	int64_t shortfall; /* the same; only for a queued order */
+	/* Only for a queued order, whose `sealed` may be NULL: it then counts as right. */
+	int64_t shortfall;
+	const uint8_t *verifier_account; /* for which the verifier is sealed, if not `account` */
+	bool is_earlier_pin; /* the verifier, or its lack, is no longer the account's (SF7) */
 };
 
 /* Check the PIN and count the attempt. Borrows q for the call. done() is called once, later; with
  * NULL if the attempt was not committed. */
 void hq_wants_try_pin(const struct pin_question *q,
 		      void (*done)(void *ctx, const struct pin_verdict *v), void *ctx);
+
+/* ---- wants_queued.c ---- */
+
+/* As hq_wants_try_pin(), for the queued order of a want: judge its card, and its PIN or member code, by the time
+ * when it was queued (SF7). */
+void hq_wants_try_queued(const struct wants_asked *asked,
+			 void (*done)(void *ctx, const struct pin_verdict *v), void *ctx);
 
 /* ---- wants_code.c ---- */
 

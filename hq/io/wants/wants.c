@@ -113,6 +113,9 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .takes_less = w->takes_less,
 				   .is_pin_open = w->is_pin_open,
 				   .queued_amount = w->queued_amount,
+				   .queued_ms = w->queued_ms,
+				   .is_queued_by_account = w->is_queued_by_account,
+				   .is_queued_with_pin = w->pin.len == WANTS_PIN_BYTES,
 				   .is_renewal = w->lot == 0 && may_renew(s->code),
 				   .is_own_lot = w->lot > 0 && !w->is_part &&
 						 holder_node(lot_holder(w->lot)) == s->node,
@@ -125,6 +128,7 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 		memcpy(a->card, w->card.data, ACCOUNT_ID_BYTES);
 	if (a->has_pin)
 		memcpy(a->pin, w->pin.data, WANTS_PIN_BYTES);
+	a->has_pin |= w->queued_order != NULL;
 	if (w->has_code && w->receipt == NULL) {
 		a->has_pin = a->is_code = true;
 		a->code = hq_wants_open_code(s, w);

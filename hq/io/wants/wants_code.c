@@ -15,6 +15,8 @@
 #include "hq/io/wants/wants_code.sql.h"
 
 #define NUMBER_BYTES 24
+/* trib.use_code() remembers a code for longer than this. */
+#define QUEUED_CODE_MS (INT64_C(30) * 24 * 3600 * 1000)
 
 struct code_check {
 	struct book_op op;
@@ -43,9 +45,13 @@ static bool may_serve(enum member_code_prefix prefix, const Trib__V1__Want *w)
 
 struct wants_code hq_wants_open_code(const struct hq_stream *s, const Trib__V1__Want *w)
 {
-	const struct pin_try of = { .account = w->account.data,
+	bool is_queued = w->queued_order != NULL;
+	const struct pin_try of = { .account = is_queued ? w->card.data : w->account.data,
 				    .holder = holder_of(s->node, s->incarnation),
-				    .want = w->id };
+				    .want = w->id,
+				    .queued_order = w->queued_order,
+				    .queued_amount = w->queued_amount };
+	int64_t now_ms = hq_wall_ms(), shown_ms = is_queued ? w->queued_ms : now_ms;
 	struct wants_code opened = { .amount = w->code_amount };
 	struct member_code code;
 
@@ -53,8 +59,8 @@ struct wants_code hq_wants_open_code(const struct hq_stream *s, const Trib__V1__
 		snprintf(opened.order_no, sizeof(opened.order_no), "%s", w->code_order);
 	if (strcmp(s->code, "ONLINE") != 0 &&
 	    pin_unseal_code(&hq_wants.h->keys, &of, w->code.data, &code) == 0 &&
-	    may_serve(code.prefix, w) &&
-	    member_code_is_fresh(&code, hq_wall_ms() / 1000, &opened.made_s))
+	    may_serve(code.prefix, w) && now_ms - shown_ms < QUEUED_CODE_MS &&
+	    member_code_is_fresh(&code, shown_ms / 1000, &opened.made_s))
 		opened.tag = code.hq_tag;
 	return opened;
 }

@@ -23,7 +23,7 @@ struct checking {
 	void (*done)(void *ctx, const struct pin_verdict *v);
 	void *ctx;
 	char account[2 * ACCOUNT_ID_BYTES + 1], node[16], incarnation[16], id[24];
-	bool is_pin_open;
+	bool is_pin_open, is_earlier_pin;
 	char queued_order[ORDER_NO_MAX + 1], amount[24],
 		shortfall[24]; /* "": it is of no such order */
 };
@@ -76,11 +76,11 @@ static void on_compared(void *ctx, const struct pin_result *result)
 	};
 	if (x->queued_order[0] != '\0')
 		x->op.statements[0] = (struct book_statement){
-			.sql = "SELECT * FROM trib.try_queued_pin($1, $2, $3, $4, $5, $6, $7, $8)",
-			.n_params = 8,
+			.sql = "SELECT * FROM trib.try_queued_pin($1, $2, $3, $4, $5, $6, $7, $8, $9)",
+			.n_params = 9,
 			.values = { x->account, x->node, x->incarnation, x->id,
 				    result->is_right ? "t" : "f", x->queued_order, x->amount,
-				    x->shortfall },
+				    x->shortfall, x->is_earlier_pin ? "t" : "f" },
 			.want_rows = 1,
 		};
 	book_submit(hq_wants.h->book, &x->op);
@@ -97,6 +97,7 @@ void hq_wants_try_pin(const struct pin_question *q,
 
 	*x = (struct checking){ .verdict.found = PIN_REFUSED, .done = done, .ctx = ctx };
 	x->is_pin_open = q->is_pin_open;
+	x->is_earlier_pin = q->is_earlier_pin;
 	sodium_bin2hex(x->account, sizeof(x->account), q->account, ACCOUNT_ID_BYTES);
 	snprintf(x->node, sizeof(x->node), "%d", holder_node(q->of.holder));
 	snprintf(x->incarnation, sizeof(x->incarnation), "%u", holder_incarnation(q->of.holder));
@@ -106,11 +107,15 @@ void hq_wants_try_pin(const struct pin_question *q,
 		snprintf(x->amount, sizeof(x->amount), "%lld", (long long)q->of.queued_amount);
 		snprintf(x->shortfall, sizeof(x->shortfall), "%lld", (long long)q->shortfall);
 	}
-	if (pg_null(q->rows, q->row, q->column) ||
-	    pg_bytes_dup(q->rows, q->row, q->column, &sealed, &len) < 0 ||
-	    pin_unseal(&h->keys, q->account, sealed, len, verifier) < 0 ||
-	    pin_unseal_try(&h->keys, &q->of, q->sealed, pin) < 0 ||
-	    pin_check(hq_wants.pins, pin, verifier, on_compared, x) < 0)
+	if (q->sealed == NULL)
+		on_compared(x, &(struct pin_result){ .is_right = true });
+	else if (pg_null(q->rows, q->row, q->column) ||
+		 pg_bytes_dup(q->rows, q->row, q->column, &sealed, &len) < 0 ||
+		 pin_unseal(&h->keys,
+			    q->verifier_account != NULL ? q->verifier_account : q->account, sealed,
+			    len, verifier) < 0 ||
+		 pin_unseal_try(&h->keys, &q->of, q->sealed, pin) < 0 ||
+		 pin_check(hq_wants.pins, pin, verifier, on_compared, x) < 0)
 		ev_once(h->loop, -1, 0, 0., on_end, x); /* the core is still in its step */
 	sodium_memzero(pin, sizeof(pin));
 	sodium_memzero(verifier, sizeof(verifier));
@@ -135,14 +140,10 @@ static void notify_core(void *want, const struct pin_verdict *v)
 void hq_wants_check_pin(const struct wants_effect *e, const struct account_view *view)
 {
 	const struct hq_stream *s = hq_wants.h->streams[e->stream];
-	bool is_queued = e->asked->queued_order[0] != '\0';
 	const struct pin_question q = {
-		.of = { .account = is_queued ? e->asked->card : e->asked->account,
+		.of = { .account = e->asked->account,
 			.holder = holder_of(s->node, s->incarnation),
-			.want = e->asked->id,
-			.queued_order = is_queued ? e->asked->queued_order : NULL,
-			.queued_amount = e->asked->queued_amount },
-		.shortfall = e->asked->shortfall,
+			.want = e->asked->id },
 		.sealed = e->asked->pin,
 		.account = e->asked->account,
 		.rows = view->rows,
@@ -151,7 +152,9 @@ void hq_wants_check_pin(const struct wants_effect *e, const struct account_view 
 		.is_pin_open = e->asked->is_pin_open,
 	};
 
-	if (e->asked->is_code)
+	if (e->asked->queued_order[0] != '\0')
+		hq_wants_try_queued(e->asked, notify_core, (void *)(uintptr_t)e->want);
+	else if (e->asked->is_code)
 		hq_wants_try_code(e->asked, MEMBER_CODE_PAY, notify_core,
 				  (void *)(uintptr_t)e->want);
 	else

@@ -188,7 +188,8 @@ void hq_wants_read(const struct wants_effect *e)
 				  .booked_seq = hq_wants.h->streams[e->stream]->up.durable.seq };
 	memcpy(x->account, e->asked->account, ACCOUNT_ID_BYTES);
 	memcpy(x->item, e->asked->item, sizeof(x->item));
-	memcpy(x->card, e->asked->card, ACCOUNT_ID_BYTES);
+	if (e->asked->queued_order[0] == '\0') /* its card may have been replaced since (SF7) */
+		memcpy(x->card, e->asked->card, ACCOUNT_ID_BYTES);
 	x->may_be_refund = (e->asked->is_own_lot || x->unit == TRIB__V1__UNIT__UNIT_POINTS) &&
 			   sodium_is_zero(x->card, sizeof(x->card));
 	start();
