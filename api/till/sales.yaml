@@ -876,8 +876,6 @@ components:
 
     ErrorNotQueued:
       x-other-messages:
-        - zh: 离线收单须出示会员卡。请扫卡，或改用其他支付方式。
-          en: An order is queued only with its card. Scan the card, or take another tender.
         - zh: 离线收单须全部用余额支付，不能含其他支付方式、积分、优惠券、次卡、付费会员或其包含的项目。
           en: >-
             The balance must pay all of a queued order. Remove other tenders, points, coupons, packages, memberships and
@@ -908,7 +906,7 @@ components:
                 Whether this is the refusal of an earlier request with the same `Idempotency-Key`. To have the order
                 judged again, use a new key.
             trace_id: {$ref: '#/components/schemas/TraceId'}
-            why: {enum: [no_card, not_by_balance, too_little, refused_before, card_quota, store_quota, too_many]}
+            why: {enum: [not_by_balance, too_little, refused_before, card_quota, store_quota, too_many]}
             left: {$ref: '#/components/schemas/Minor', description: What that quota still allows.}
 
   examples:

@@ -356,6 +356,7 @@ struct agent_answer {
 	int64_t held_amount; /* of money */
 	int64_t held_since_ms; /* when that store went offline; 0: it is online */
 	bool is_unconfirmed; /* UNKNOWN_CARD: HQ has not answered, so the card may exist */
+	bool could_code_pay; /* PIN_UNAVAILABLE: a member code would need no PIN here */
 	bool lacks_history; /* ORDER_IN_PROGRESS: by P1 or P2 */
 	bool is_held_for_good; /* that store is online, but keeps the receipt of a top-up */
 	uint64_t cancel_seq; /* ORDER_CANCELLED: of the entry that reversed the order, or 0 */

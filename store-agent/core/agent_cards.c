@@ -12,7 +12,8 @@ enum code agent_judge_card(const struct agent_command *c, const struct agent_loa
 {
 	const struct account_cards *reported = &l->account->cards;
 
-	if (l->card.state != CARD_ACTIVE)
+	if (l->card.state == CARD_BLOCKED ||
+	    (l->card.state != CARD_ACTIVE && c->pin != AGENT_PIN_SEALED)) /* SF7 */
 		return CODE_CARD_BLOCKED;
 	if (!l->has_account)
 		return CODE_OK;
@@ -27,7 +28,7 @@ void agent_name_card(const struct agent_command *c, const struct agent_loaded *l
 {
 	if (!agent_verb_row(c->verb)->needs_account || !l->has_account)
 		return;
-	if (!agent_is_card_shown(c))
+	if (!agent_is_card_shown(c, l) || l->card.state != CARD_ACTIVE)
 		agent_bytes_set(&e->has_card, &e->card, l->card.id, 0);
 	else if (l->card.n == 1 && memcmp(l->card.id, l->account->id, ACCOUNT_ID_BYTES) != 0)
 		agent_bytes_set(&e->has_card, &e->card, l->card.id, ACCOUNT_ID_BYTES);

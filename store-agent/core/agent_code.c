@@ -47,11 +47,7 @@ static bool is_within_limit(const struct agent_case *x, int64_t amount)
 /* In other stores the tag of every real code is wrong, and must not count as a guess. */
 static enum agent_tag own_tag(const struct agent_case *x)
 {
-	const struct account *acc = x->l->account;
-	bool is_usual = account_is_home_or_usual(acc) &&
-			acc->usual_store != ACCOUNT_USUAL_ELSEWHERE;
-
-	return is_usual ? x->c->code.store_tag : AGENT_TAG_NONE;
+	return account_is_usual(x->l->account) ? x->c->code.store_tag : AGENT_TAG_NONE;
 }
 
 /* Whether the sale takes something from the account, or would fetch something for that. Other
@@ -118,11 +114,26 @@ enum code agent_judge_code(const struct agent_case *x, enum code decision)
 			return decision;
 		if (ask_hq(x))
 			return CODE_PIN_REQUIRED; /* the sale is judged again after HQ's answer */
+		if (own_tag(x) != AGENT_TAG_WRONG && agent_may_queue_code(x))
+			return CODE_PIN_UNAVAILABLE;
 	}
 	return require_pin(
 		x, by_hq == PIN_WRONG || own_tag(x) == AGENT_TAG_WRONG,
 		DETAIL("会员码已过期，或本店暂时无法验证",
 		       "the member code is too old, or this store cannot verify it now"));
+}
+
+bool agent_could_code_pay(const struct agent *a, const struct agent_command *c,
+			  const struct agent_loaded *l)
+{
+	const Trib__V1__RuleSet *rules = agent_rules_at(a, agent_time_ms(a, c->wall_ms, a->now_ms));
+	int64_t limit;
+
+	if (c->verb != AGENT_VERB_SALE || agent_is_from_queue(c) || c->is_for_online ||
+	    l->account->member != ACCOUNT_WITH_MEMBER || !account_is_usual(l->account))
+		return false;
+	limit = rules_account_type(rules, l->account->type)->code_limit;
+	return limit > 0 && sale_value_wanted(&c->sale) <= limit;
 }
 
 bool agent_may_code_pay(const struct agent_case *x, enum code decision)

@@ -51,7 +51,7 @@ enum agent_pin_word {
 	AGENT_PIN_RIGHT,
 	AGENT_PIN_WRONG,
 	AGENT_PIN_FAILED, /* it could not be checked */
-	AGENT_PIN_SEALED, /* that of a queued order: only HQ can check it */
+	AGENT_PIN_SEALED, /* a queued order's own PIN or code, or none: only HQ judges that (SF7) */
 };
 
 enum agent_tag {
@@ -314,11 +314,6 @@ static inline bool agent_has_customer(const struct agent_loaded *l)
 static inline bool agent_is_from_queue(const struct agent_command *c)
 {
 	return c->queue >= QUEUE_ROLE_SEND;
-}
-
-static inline bool agent_is_card_shown(const struct agent_command *c)
-{
-	return c->card_no != NULL || agent_is_from_queue(c);
 }
 
 /* "sale" and so on; static. */

@@ -225,6 +225,7 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 	    l->account->cards.old_system[0] != '\0')
 		code = CODE_IN_OLD_SYSTEM;
 	x = agent_refuse(out, c, code);
+	x->could_code_pay = code == CODE_PIN_UNAVAILABLE && agent_could_code_pay(a, c, l);
 	/* A store that has never heard from HQ stands alone, and knows all its cards. */
 	x->is_unconfirmed = code == CODE_UNKNOWN_CARD && a->down.accepted.seq > 0 &&
 			    !agent_want_is_answered(a, c);

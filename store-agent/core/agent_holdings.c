@@ -27,12 +27,6 @@ static int64_t value_of(const struct account *acc, int32_t today)
 	return here.principal + here.bonus;
 }
 
-/* True also in the home, while HQ has named no usual store. */
-static bool is_usual(const struct account *acc)
-{
-	return acc->usual_store != ACCOUNT_USUAL_ELSEWHERE && account_is_home_or_usual(acc);
-}
-
 /* The keep rules. Until HQ has named a usual store, the home gives no reserve. Neither does a
  * store that never asks HQ, because it could not fetch the reserve for a sale. */
 static int64_t keep_of(const struct agent *a, const struct account *acc,
@@ -43,7 +37,7 @@ static int64_t keep_of(const struct agent *a, const struct account *acc,
 	if (acc->usual_store == ACCOUNT_USUAL_HERE && a->wants.wait_ms > 0)
 		return rules_target(type, value_of(acc, today) + acc->elsewhere.principal +
 						  acc->elsewhere.bonus);
-	return is_usual(acc) ? type->offline_keep : type->offline_keep_away;
+	return account_is_usual(acc) ? type->offline_keep : type->offline_keep_away;
 }
 
 static bool keeps_nothing(const struct agent *a, const struct account *acc)
@@ -113,7 +107,8 @@ static size_t choose_surplus(const struct agent *a, const struct agent_command *
 		.amount = value_of(l->account, t->today) -
 			  (is_all ? 0 : keep_of(a, l->account, t->rules, t->today)),
 		.today = t->today,
-		.order = is_usual(l->account) ? HOLDINGS_LATEST_FIRST : HOLDINGS_SOONEST_FIRST,
+		.order = account_is_usual(l->account) ? HOLDINGS_LATEST_FIRST :
+							HOLDINGS_SOONEST_FIRST,
 		.consumption = consumption_of(l, t),
 	};
 	size_t n;

@@ -108,6 +108,11 @@ struct agent_append *agent_append_entry(struct agent *a, const struct agent_comm
 struct agent_want *agent_want_find(struct agent *a, const struct agent_command *c);
 void agent_want_forget(struct agent *a, const struct agent_command *c);
 
+static inline bool agent_is_card_shown(const struct agent_command *c, const struct agent_loaded *l)
+{
+	return agent_is_from_queue(c) ? l->queued.masked != NULL : c->card_no != NULL;
+}
+
 /* Whether HQ has answered the command's last want. False if HQ was not asked. */
 bool agent_want_is_answered(struct agent *a, const struct agent_command *c);
 
@@ -204,6 +209,17 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
 /* agent_queue.c: queue a sale in place of its refusal, if that is allowed. Never returns CODE_OK. If x->out
  * stays empty, the sale is refused with the returned code. */
 enum code agent_queue_offer(const struct agent_case *x, enum code refusal);
+
+/* True if a member code could replace the PIN of this till's sale while the store is offline. */
+bool agent_could_code_pay(const struct agent *a, const struct agent_command *c,
+			  const struct agent_loaded *l);
+
+/* True if the sale may be queued with its member code, which only HQ can verify. */
+bool agent_may_queue_code(const struct agent_case *x);
+
+/* SF7 The verdict on a queued order's card, PIN or member code, as HQ has judged them. CODE_PIN_UNAVAILABLE: HQ has
+ * not done so yet. It may add the refusal. */
+enum code agent_queue_judge_proof(const struct agent_case *x);
 
 /* Price the quote of an unknown card, if its sale could be queued. Returns why it cannot be sold now. */
 enum code agent_queue_quote(const struct agent_case *x, Trib__V1__Sale **ret);

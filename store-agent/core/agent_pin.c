@@ -20,7 +20,7 @@
 bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loaded *l)
 {
 	const struct sale_command *s = &c->sale;
-	bool is_card_shown = agent_is_card_shown(c); /* else a phone number would be enough */
+	bool is_card_shown = agent_is_card_shown(c, l); /* else a phone number would be enough */
 
 	if (!l->has_account || (!l->pin.is_set && is_card_shown) || c->is_renewal)
 		return false;
@@ -167,8 +167,7 @@ enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct
 		return CODE_OK;
 	case AGENT_PIN_WRONG:
 		return on_wrong(a, c, l, t, e, out);
-	case AGENT_PIN_SEALED:
-		return judge_by_hq(a, c, l, w, out);
+	case AGENT_PIN_SEALED: /* agent_queue_judge_proof() judges it */
 	case AGENT_PIN_FAILED:
 		break;
 	}

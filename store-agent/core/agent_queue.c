@@ -32,6 +32,12 @@ static bool is_out_of_reach(struct agent *a, const struct agent_command *c,
 							    w->verdict == AGENT_VERDICT_BUSY));
 }
 
+bool agent_may_queue_code(const struct agent_case *x)
+{
+	return x->c->code.is_fresh && x->c->code.has_hq_tag &&
+	       is_out_of_reach(x->a, x->c, x->l, CODE_PIN_UNAVAILABLE);
+}
+
 static bool is_by_balance(const struct sale_command *s)
 {
 	if (s->n_tenders > 1 ||
@@ -49,7 +55,7 @@ static enum code price_slip(const struct agent_case *x, Trib__V1__Sale **ret)
 	enum code code;
 
 	if (!x->l->has_account)
-		account_init(x->l->account, x->l->card.id, "default");
+		account_init(x->l->account, x->l->named, "default");
 	cmd.allow_partial = false;
 	code = sale_quote(x->t, x->l->account, &cmd, &x->a->arena, ret, x->facts);
 	return code == CODE_INSUFFICIENT_HERE || code == CODE_INSUFFICIENT_BALANCE ? CODE_OK : code;
@@ -59,8 +65,7 @@ enum code agent_queue_quote(const struct agent_case *x, Trib__V1__Sale **ret)
 {
 	enum code code = CODE_OK;
 
-	if (is_out_of_reach(x->a, x->c, x->l, CODE_UNKNOWN_CARD) && x->c->card_no != NULL &&
-	    is_by_balance(&x->c->sale))
+	if (is_out_of_reach(x->a, x->c, x->l, CODE_UNKNOWN_CARD) && is_by_balance(&x->c->sale))
 		code = price_slip(x, ret);
 	return code == CODE_OK ? CODE_UNKNOWN_CARD : code;
 }
@@ -113,8 +118,8 @@ enum code agent_queue_offer(const struct agent_case *x, enum code refusal)
 
 	if (!is_out_of_reach(x->a, c, x->l, refusal))
 		return refusal;
-	if (c->card_no == NULL)
-		return refuse(x, CODE_NOT_QUEUED, QUEUE_NO_CARD, 0);
+	if (c->card_no == NULL && c->pin == AGENT_PIN_ABSENT && !agent_may_queue_code(x))
+		return CODE_PIN_REQUIRED;
 	if (!is_by_balance(&c->sale))
 		return refuse(x, CODE_NOT_QUEUED, QUEUE_NOT_BY_BALANCE, 0);
 	code = price_slip(x, &slip);
@@ -134,7 +139,7 @@ enum code agent_queue_offer(const struct agent_case *x, enum code refusal)
 		.at_ms = x->t->wall_ms,
 		.operator_name = c->operator_name,
 		.approved_by = c->approved_by,
-		.card = x->l->card.id,
+		.card = c->card_no != NULL ? x->l->card.id : c->account,
 		.sale = slip,
 		.rules_version = x->t->rules != NULL ? x->t->rules->version : 0,
 	};
@@ -163,6 +168,32 @@ static Trib__V1__Queued *describe(const struct agent_case *x)
 	q->has_manual_off = o->sale->has_manual_off;
 	q->manual_off = o->sale->manual_off;
 	return q;
+}
+
+enum code agent_queue_judge_proof(const struct agent_case *x)
+{
+	const struct agent_want *w = agent_want_find(x->a, x->c);
+	bool is_by_code = x->l->queued.code_sealed != NULL;
+
+	switch (w != NULL ? w->pin.found : PIN_UNCHECKED) {
+	case PIN_UNCHECKED:
+		return CODE_PIN_UNAVAILABLE; /* unless HQ can be asked */
+	case PIN_RIGHT:
+		return CODE_OK;
+	case PIN_USED_UP: /* a PIN is right, but fetches no more */
+		return is_by_code ? CODE_PIN_REQUIRED : CODE_OK;
+	case PIN_MISSING:
+		return CODE_PIN_REQUIRED;
+	case PIN_CARD_UNUSED:
+		return CODE_UNKNOWN_CARD;
+	case PIN_CARD_BLOCKED:
+		return CODE_CARD_BLOCKED;
+	case PIN_WRONG:
+	case PIN_LOCKED:
+	case PIN_REFUSED:
+		break;
+	}
+	return is_by_code ? CODE_PIN_REQUIRED : agent_refuse_pin(x->a, x->c, &w->pin, x->out);
 }
 
 /* A verdict can overtake the grant for an earlier want of the order, and its facts count that grant as ours.
@@ -248,8 +279,9 @@ enum queue_result agent_queue_result(struct agent *a, const struct agent_loaded 
 		return QUEUE_ENDED_BEFORE;
 	switch ((int)x->code) {
 	case CODE_UNKNOWN_CARD:
-		return w != NULL && w->verdict == AGENT_VERDICT_UNKNOWN ? QUEUE_REFUSED :
-									  QUEUE_WAITS;
+		return w != NULL && (w->verdict == AGENT_VERDICT_UNKNOWN || l->has_account) ?
+			       QUEUE_REFUSED :
+			       QUEUE_WAITS;
 	case CODE_INSUFFICIENT_HERE:
 	case CODE_STORE_LIMIT_REACHED:
 	case CODE_PIN_UNAVAILABLE:

@@ -12,7 +12,9 @@ static enum code with_pin(const struct agent_case *x,
 
 	if (agent_has_code_for_pin(x->c, x->l))
 		return agent_judge_code(x, decide(x, x->facts));
-	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+	code = x->c->pin == AGENT_PIN_SEALED ?
+		       agent_queue_judge_proof(x) :
+		       agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
 	if (code == CODE_OK)
 		return decide(x, x->facts);
 	if (code ==

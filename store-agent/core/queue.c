@@ -15,7 +15,8 @@ int64_t queue_left(const struct queue_sums *sums, int64_t store_limit)
 
 bool queue_is_retried(const struct queued_order *o)
 {
-	return o->why == CODE_UNKNOWN_CARD || o->why == CODE_INSUFFICIENT_BALANCE;
+	return o->why == CODE_UNKNOWN_CARD || o->why == CODE_INSUFFICIENT_BALANCE ||
+	       o->why == CODE_CARD_BLOCKED;
 }
 
 enum queue_refusal queue_judge(const struct queue_case *q, int64_t *ret_left)

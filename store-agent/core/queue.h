@@ -9,8 +9,9 @@
  *                             └──────────────────────────────────┴── a manager settles it, or it is cancelled
  *
  * Invariants
- *   SF1  An order is queued only if HQ or a holder is out of reach, its card was shown, and the balance is to
- *        pay all of it. The store must not know the card to be blocked, or to have too little.
+ *   SF1  An order is queued only if HQ or a holder is out of reach, and the balance is to pay all of it. It needs
+ *        its card, or else the PIN or a member code. The store must not know the card to be blocked, or to have
+ *        too little.
  *   SF2  The unpaid orders stay within the quotas `queued` and `queued_per_card`. A card whose balance is unknown
  *        needs a manager. A card with a refused order that was never paid cannot queue.
  *   SF3  A queued order is on the disk before its answer. It has neither the card's number nor a readable PIN.
@@ -18,7 +19,9 @@
  *   SF4  A queued order is paid as an ordinary sale, with its own lines, for at most its amount.
  *   SF5  An order leaves the queue only by an entry with its name, in that entry's transaction. Cancels and
  *        write-offs count against `queued` for QUEUE_LOSS_MS.
- *   SF6  Health and the day's close report the count and the sum of the unpaid orders. */
+ *   SF6  Health and the day's close report the count and the sum of the unpaid orders.
+ *   SF7  No queued order is paid before HQ has judged it by the time when it was queued. A card that came into use
+ *        later never pays it. A card or PIN that was replaced later does, within the store's quotas. */
 #ifndef TRIB_AGENT_QUEUE_H
 #define TRIB_AGENT_QUEUE_H
 
@@ -47,7 +50,6 @@ enum queue_result {
 
 enum queue_refusal {
 	QUEUE_NOT_REFUSED,
-	QUEUE_NO_CARD,
 	QUEUE_NOT_BY_BALANCE,
 	QUEUE_TOO_LITTLE,
 	QUEUE_REFUSED_BEFORE,
@@ -66,9 +68,10 @@ struct queued_order {
 	uint32_t lane;
 	int64_t at_ms;
 	const char *operator_name, *approved_by; /* or NULL */
-	const uint8_t *card; /* its keyed hash */
-	const char *masked; /* its number, as card_mask() shows it */
+	const uint8_t *card; /* its keyed hash; or the account, if no card was shown */
+	const char *masked; /* its number, as card_mask() shows it; NULL: no card was shown */
 	const uint8_t *pin_sealed; /* NULL: no PIN was typed */
+	const uint8_t *code_sealed; /* the member code in place of that; or NULL */
 	const Trib__V1__Sale *sale; /* as on the slip */
 	uint64_t rules_version;
 	bool is_refused;
@@ -103,7 +106,8 @@ struct queue_case {
 /* SF1, SF2 Judge an order by its amount. With a quota as the reason, *ret_left is what that still allows. */
 enum queue_refusal queue_judge(const struct queue_case *q, int64_t *ret_left);
 
-/* Whether a refused order is worth sending again: HQ may not have had the card's opening or top-up yet. */
+/* Whether a refused order is worth sending again: HQ may not have had the card's opening or top-up yet,
+ * and a blocked card may have been replaced. */
 bool queue_is_retried(const struct queued_order *o);
 
 /* What the quota `queued` still allows. */

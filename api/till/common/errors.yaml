@@ -993,6 +993,11 @@ components:
             trace_id: {$ref: '#/components/schemas/TraceId'}
 
     ErrorPinUnavailable:
+      x-other-messages:
+        - zh: 暂时无法验证支付密码。会员可在会员页开启“免密支付”，再出示会员码付款。
+          en: >-
+            The PIN cannot be checked now. The member can turn on "Pay without PIN" on the member's page, and pay by the
+            member code.
       type: object
       description: >-
         This host has no verifier of the PIN, and HQ is out of reach or checks no more PINs for this store in this hour.
@@ -1004,6 +1009,7 @@ components:
           properties:
             type: {const: refused}
             code: {const: pin_unavailable}
+            could_code_pay: {const: true, description: A member code could replace the PIN in this store.}
             message: {$ref: '#/components/schemas/Message'}
             retryable: {const: false}
             at: {$ref: '#/components/schemas/Time', description: When it was refused.}

@@ -632,7 +632,11 @@ components:
         queued_lane: {$ref: '#/components/schemas/Lane'}
         operator: {$ref: '#/components/schemas/Operator'}
         approved_by: {$ref: '#/components/schemas/StaffNo'}
-        card: {type: string, description: 'Its number, masked.'}
+        card: {type: [string, 'null'], description: 'Its number, masked; null if no card was shown.'}
+        account: {$ref: '#/components/schemas/AccountId', description: Only without `card`.}
+        member:
+          oneOf: [{$ref: '#/components/schemas/Member'}, {type: 'null'}]
+          description: "Only without `card`; null: this store has no member's data for the account."
         pickup_no: {type: string, description: Q and two digits.}
         items:
           type: array

@@ -162,6 +162,12 @@ static inline bool account_is_home_or_usual(const struct account *a)
 	return a->home_store[0] == '\0' || a->usual_store == ACCOUNT_USUAL_HERE;
 }
 
+/* True in the usual store, and in the home while HQ has named none. */
+static inline bool account_is_usual(const struct account *a)
+{
+	return a->usual_store != ACCOUNT_USUAL_ELSEWHERE && account_is_home_or_usual(a);
+}
+
 /* Days since 1970-01-01 of the first of a month (1 to 12), Gregorian, years 1969 to 9999. */
 int32_t month_start(int64_t year, int64_t month);
 

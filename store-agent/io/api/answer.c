@@ -387,7 +387,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 	char *dump;
 
 	if (x->code == CODE_INSUFFICIENT_HERE || x->code == CODE_INSUFFICIENT_BALANCE ||
-	    x->lacks_history || x->is_unconfirmed)
+	    x->lacks_history || x->is_unconfirmed || x->could_code_pay)
 		answer_explain_missing(x, json_object_get(error, "error"));
 	if (x->code == CODE_LIMIT_EXCEEDED)
 		answer_explain_limits(&x->facts, json_object_get(error, "error"));

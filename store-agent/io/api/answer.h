@@ -69,6 +69,9 @@ void answer_put_account(struct store *s, const struct account *a, struct json_wr
 void answer_put_found(struct store *s, const struct account *a, const uint8_t *record_id,
 		      const char *masked, struct json_writer *w);
 
+/* Append the fields `account` and `member` to an object. */
+void answer_put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], struct json_writer *w);
+
 /* Put member and has_pin before the closing brace of the stored account object (*data)[0..*len),
  * which is malloc'ed and keeps space for ANSWER_TODAY_BYTES more. */
 void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char **data,

@@ -261,6 +261,15 @@ static void put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], cons
 	sodium_memzero(&m, sizeof(m));
 }
 
+void answer_put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], struct json_writer *w)
+{
+	char text[ACCOUNT_TEXT_BYTES];
+
+	account_format(id, text);
+	writer_key_string(w, "account", text);
+	put_member(s, id, NULL, w);
+}
+
 static void put_owner(struct store *s, const uint8_t *id, const uint8_t *record_id,
 		      const char *masked, struct json_writer *w)
 {

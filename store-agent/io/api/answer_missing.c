@@ -58,11 +58,19 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 {
 	const struct agent_command *c = x->command;
 
+	if (x->could_code_pay)
+		json_object_set_new(error, "could_code_pay", json_true());
 	if (x->lacks_history)
 		set_message(
 			error, "新主机还在从总部取回本店以前的订单，请确认网络正常后重试。",
 			"The new host is still getting this store's earlier orders from HQ. Make "
 			"sure that it is online, and try again.");
+	else if (x->could_code_pay)
+		set_message(
+			error,
+			"暂时无法验证支付密码。会员可在会员页开启“免密支付”，再出示会员码付款。",
+			"The PIN cannot be checked now. The member can turn on \"Pay without PIN\" on the member's page, "
+			"and pay by the member code.");
 	else if (x->is_unconfirmed)
 		set_message(error, "本店没有这张卡的记录，暂时无法向总部核实。",
 			    "This store does not know the card; HQ cannot be asked now.");

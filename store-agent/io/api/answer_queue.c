@@ -12,8 +12,6 @@
 static const struct {
 	const char *why, *zh, *en;
 } texts[] = {
-	[QUEUE_NO_CARD] = { "no_card", "离线收单须出示会员卡。请扫卡，或改用其他支付方式。",
-			    "An order is queued only with its card. Scan the card, or take another tender." },
 	[QUEUE_NOT_BY_BALANCE] = { "not_by_balance",
 				   "离线收单须全部用余额支付，不能含其他支付方式、积分、优惠券、次卡、付费会员或其包含的项目。",
 				   "The balance must pay all of a queued order. Remove other tenders, points, "
@@ -99,6 +97,8 @@ void answer_put_queued(struct store *s, const struct queued_order *o, struct jso
 	if (o->approved_by != NULL)
 		writer_key_string(w, "approved_by", o->approved_by);
 	writer_key_string(w, "card", o->masked);
+	if (o->masked == NULL)
+		answer_put_member(s, o->card, w);
 	writer_key_string(w, "pickup_no", pickup_no);
 	put_items(o->sale, w);
 	answer_put_priced(s, o->sale, (int64_t)o->rules_version, w);

@@ -207,8 +207,7 @@ void requests_load(struct store *s, const struct agent_command *c)
 				  .loaded = { .command = c, .with = &l->core } };
 
 	recheck_pin(c, l);
-	if (agent_is_from_queue(c) && c->pin == AGENT_PIN_ABSENT &&
-	    l->core.queued.pin_sealed != NULL)
+	if (agent_is_from_queue(c) && c->pin == AGENT_PIN_ABSENT && !c->sale.is_walk_in)
 		command_reader_of(c)->command.pin = AGENT_PIN_SEALED;
 	if (l->core.has_account &&
 	    (l->core.account->member != ACCOUNT_WITHOUT_MEMBER || s->members->sync.birthdays.n > 0))
@@ -364,17 +363,24 @@ static void answer_queued(struct store *s, const struct agent_answer *x, struct 
 				    .queued_order = o.order_no,
 				    .queued_amount = o.sale->payable };
 	struct json_writer *w = &s->api->text;
-	uint8_t sealed[PIN_TRY_BYTES];
+	uint8_t sealed[PIN_TRY_BYTES], sealed_code[PIN_CODE_BYTES];
+	const struct agent_command *c = x->command;
 	char masked[CARD_NO_MAX + 1];
 
 	q->status = QUEUE_STATUS;
 	q->is_replay = x->outcome == AGENT_OUTCOME_REPLAY_QUEUED;
 	if (!q->is_replay) {
-		card_mask(x->command->card_no, masked);
+		card_mask(c->card_no != NULL ? c->card_no : "", masked);
 		pin_seal_try(s->identity.hq_key, &of, r->pin, sealed);
-		o.masked = masked;
+		if (c->code.has_hq_tag)
+			pin_seal_code(s->identity.hq_key, &of, &r->code, sealed_code);
+		o.masked = c->card_no != NULL ? masked : NULL;
 		o.pin_sealed = r->pin[0] != '\0' ? sealed : NULL;
-		s->is_turn_broken |= journal_put_queued(s->journal, &o) < 0;
+		o.code_sealed = c->code.has_hq_tag ? sealed_code : NULL;
+		s->is_turn_broken |=
+			journal_put_queued(s->journal, &o) < 0 ||
+			(c->code.has_hq_tag &&
+			 journal_put_code_use(s->journal, c, o.card, o.at_ms, o.sale->payable) < 0);
 		queue_sender_wake(&s->api->sender);
 	}
 	if (x->keep_key && journal_keep_key(s->journal, x->command, q->status, 0, "", 0) < 0)

@@ -104,6 +104,10 @@ void journal_load_budgets(struct journal *j, unsigned int everys, int32_t day);
 /* Add `code` to what journal_load() has returned, which must have an account. */
 void journal_load_code_use(struct journal *j, uint32_t code_time, int32_t today);
 
+/* MC3 Count so many fen against the command's member code, in the open transaction. */
+int MUST_CHECK journal_put_code_use(struct journal *j, const struct agent_command *c,
+				    const uint8_t *account, int64_t wall_ms, int64_t amount);
+
 /* Write an entry and its answer, and what the entry changes: account, receipt and records.
  * ERR_FULL: the disk is full. */
 int MUST_CHECK journal_append(struct journal *j, const struct agent_append *x, const char *answer,

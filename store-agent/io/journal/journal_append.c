@@ -280,7 +280,8 @@ int journal_append(struct journal *j, const struct agent_append *x, const char *
 	if (r == 0 && x->account != NULL)
 		r = journal_put_slices(j, x->account, x->entry->effects, x->entry->n_effects);
 	if (r == 0 && x->is_by_code)
-		r = journal_put_code_use(j, x);
+		r = journal_put_code_use(j, x->command, x->account->id, x->entry->wall_ms,
+					 x->code_amount);
 	FAULT_POINT("store.mid_append");
 	if (r == 0)
 		r = put_records(j, x, answer, len);

@@ -163,13 +163,14 @@ void journal_load_named(struct journal *j, const struct agent_command *c)
 	uint8_t stored[1][ACCOUNT_ID_BYTES];
 
 	l->named = j->named;
-	if (agent_is_from_queue(c)) {
+	if (agent_is_from_queue(c) && l->queued.masked != NULL) {
 		l->card = read_hashed(j, l->queued.card);
 		l->has_account = read_merged(j);
 		return;
 	}
 	if (c->card_no == NULL) {
-		memcpy(j->named, c->account, ACCOUNT_ID_BYTES);
+		memcpy(j->named, agent_is_from_queue(c) ? l->queued.card : c->account,
+		       ACCOUNT_ID_BYTES);
 		l->has_account = read_merged(j);
 		if (l->has_account)
 			load_by_account(j, c, &l->card);

@@ -20,9 +20,10 @@ void journal_load_code_use(struct journal *j, uint32_t code_time, int32_t today)
 	journal_reset(st);
 }
 
-int journal_put_code_use(struct journal *j, const struct agent_append *x)
+int journal_put_code_use(struct journal *j, const struct agent_command *c, const uint8_t *account,
+			 int64_t wall_ms, int64_t amount)
 {
-	int32_t today = agent_calendar_day(x->entry->wall_ms, x->command->utc_offset_min);
+	int32_t today = agent_calendar_day(wall_ms, c->utc_offset_min);
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_CODE_USE_FORGET);
 	int r;
 
@@ -31,9 +32,9 @@ int journal_put_code_use(struct journal *j, const struct agent_append *x)
 	if (r < 0)
 		return r;
 	st = journal_statement(j, JOURNAL_CODE_USE_PUT);
-	journal_bind_blob(st, 1, x->account->id, ACCOUNT_ID_BYTES);
-	journal_bind_int(st, 2, x->command->code.time);
+	journal_bind_blob(st, 1, account, ACCOUNT_ID_BYTES);
+	journal_bind_int(st, 2, c->code.time);
 	journal_bind_int(st, 3, today);
-	journal_bind_int(st, 4, x->code_amount);
+	journal_bind_int(st, 4, amount);
 	return journal_write(j, st);
 }

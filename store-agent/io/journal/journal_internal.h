@@ -401,13 +401,15 @@
 	X(REFUSED_FORGET, "DELETE FROM refused_sale WHERE at_ms < ?1 "                             \
 			  "OR rowid <= (SELECT max(rowid) FROM refused_sale) - ?2")                \
 	X(REFUSED_DROP, "DELETE FROM refused_sale WHERE order_no = ?1")                            \
-	X(QUEUED_PUT, "INSERT OR REPLACE INTO queued_order (" JOURNAL_QUEUED_COLUMNS ", amount) "  \
-		      "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)")                \
-	X(QUEUED_GET, "SELECT " JOURNAL_QUEUED_COLUMNS ", position, is_refused, why "              \
+	X(QUEUED_PUT,                                                                              \
+	  "INSERT OR REPLACE INTO queued_order (" JOURNAL_QUEUED_COLUMNS ", amount, "              \
+	  "code_sealed) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)")          \
+	X(QUEUED_GET, "SELECT " JOURNAL_QUEUED_COLUMNS ", position, is_refused, why, code_sealed " \
 		      "FROM queued_order WHERE order_no = ?1 AND lost_ms IS NULL")                 \
-	X(QUEUED_NEXT, "SELECT " JOURNAL_QUEUED_COLUMNS ", position, is_refused, why "             \
-		       "FROM queued_order WHERE lost_ms IS NULL AND position > ?1 "                \
-		       "AND is_refused = ?2 ORDER BY position LIMIT 1")                            \
+	X(QUEUED_NEXT,                                                                             \
+	  "SELECT " JOURNAL_QUEUED_COLUMNS ", position, is_refused, why, code_sealed "             \
+	  "FROM queued_order WHERE lost_ms IS NULL AND position > ?1 "                             \
+	  "AND is_refused = ?2 ORDER BY position LIMIT 1")                                         \
 	X(QUEUED_SUM, "SELECT count(*), sum(amount), sum(is_refused), "                            \
 		      "(SELECT sum(amount) FROM queued_order WHERE lost_ms > ?1) "                 \
 		      "FROM queued_order WHERE lost_ms IS NULL")                                   \
@@ -418,7 +420,7 @@
 			  "UNION ALL SELECT card FROM card_state WHERE account = ?2)")             \
 	X(QUEUED_TRIED, "UPDATE queued_order SET is_refused = ?2, why = ?3 WHERE order_no = ?1")   \
 	X(QUEUED_LOST, "UPDATE queued_order SET lost_ms = ?2, masked = NULL, "                     \
-		       "pin_sealed = NULL, sale = NULL WHERE order_no = ?1")                       \
+		       "pin_sealed = NULL, code_sealed = NULL, sale = NULL WHERE order_no = ?1")   \
 	X(QUEUED_DROP, "DELETE FROM queued_order WHERE order_no = ?1")                             \
 	X(UPTIME_ADD, "INSERT INTO uptime (hour_ms, running_ms, offline_ms) VALUES (?1, ?2, ?3) "  \
 		      "ON CONFLICT DO UPDATE SET running_ms = running_ms + ?2, "                   \
@@ -673,9 +675,6 @@ int MUST_CHECK journal_put_earlier_off_sale(struct journal *j, uint64_t ref,
 /* Take over what HQ reports about the PIN of the account that was just read. */
 int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f,
 				     bool was_usual);
-
-/* Count the member code that has paid this sale. */
-int MUST_CHECK journal_put_code_use(struct journal *j, const struct agent_append *x);
 
 /* The column is_counter of `lane` and `pairing`. */
 enum journal_lane_use {

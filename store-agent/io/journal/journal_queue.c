@@ -59,6 +59,7 @@ static bool read_order(struct journal *j, sqlite3_stmt *st, struct queued_order 
 	ret->rules_version = (uint64_t)sqlite3_column_int64(st, 10);
 	ret->position = sqlite3_column_int64(st, 11);
 	ret->is_refused = sqlite3_column_int(st, 12) != 0;
+	ret->code_sealed = keep_blob(j, st, 14, PIN_CODE_BYTES);
 	ret->why = code_of((const char *)sqlite3_column_text(st, 13));
 	if (ret->sale == NULL)
 		journal_die(j, "queued_read");
@@ -111,7 +112,7 @@ void journal_load_queue(struct journal *j, const struct agent_command *c)
 	struct agent_loaded *l = &j->loaded.core;
 
 	journal_bind_blob(st, 1, l->card.id, ACCOUNT_ID_BYTES);
-	journal_bind_blob(st, 2, l->has_account ? l->account->id : l->card.id, ACCOUNT_ID_BYTES);
+	journal_bind_blob(st, 2, l->has_account ? l->account->id : l->named, ACCOUNT_ID_BYTES);
 	while (journal_row(j, st)) {
 		l->queue_card.amount = sqlite3_column_int64(st, 0);
 		l->queue_card.first_waiting = sqlite3_column_int64(st, 1);
@@ -149,6 +150,7 @@ int journal_put_queued(struct journal *j, struct queued_order *o)
 	journal_bind_blob(st, 10, sale, trib__v1__sale__pack(o->sale, sale));
 	journal_bind_int(st, 11, (int64_t)o->rules_version);
 	journal_bind_int(st, 12, o->sale->payable);
+	journal_bind_blob(st, 13, o->code_sealed, PIN_CODE_BYTES);
 	r = journal_write(j, st);
 	free(sale);
 	if (r < 0)

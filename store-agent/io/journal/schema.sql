@@ -515,7 +515,8 @@ CREATE TABLE off_sale (
 -- ---- availability ----
 
 -- queued_order: as struct queued_order; sale is a packed Sale, and amount its payable. The row of an order that is
--- paid is deleted. That of a cancel or a write-off gets lost_ms, and loses its sale, its PIN and its masked number.
+-- paid is deleted. That of a cancel or a write-off gets lost_ms, and loses its sale, its PIN or code, and its
+-- masked number.
 CREATE TABLE queued_order (
   position INTEGER PRIMARY KEY,
   order_no TEXT NOT NULL UNIQUE,
@@ -531,6 +532,7 @@ CREATE TABLE queued_order (
   card BLOB NOT NULL,
   masked TEXT,
   pin_sealed BLOB,
+  code_sealed BLOB,
   rules_version INTEGER NOT NULL,
   sale BLOB
 ) STRICT;

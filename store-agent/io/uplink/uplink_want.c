@@ -127,6 +127,22 @@ void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pi
 	free(ask.member_change.data);
 }
 
+static void add_queued(const struct queued_order *o, Trib__V1__Want *m)
+{
+	m->queued_order = (char *)(uintptr_t)o->order_no;
+	m->has_queued_amount = m->has_queued_ms = m->has_card = 1;
+	m->queued_amount = o->sale->payable;
+	m->queued_ms = o->at_ms;
+	m->card = uplink_bytes(o->card, ACCOUNT_ID_BYTES);
+	m->has_is_queued_by_account = m->is_queued_by_account = o->masked == NULL;
+	m->has_pin = o->pin_sealed != NULL;
+	m->pin = uplink_bytes(o->pin_sealed, PIN_TRY_BYTES);
+	m->has_code = m->has_code_amount = o->code_sealed != NULL;
+	m->code = uplink_bytes(o->code_sealed, PIN_CODE_BYTES);
+	m->code_order = m->has_code ? m->queued_order : NULL;
+	m->code_amount = m->queued_amount;
+}
+
 void uplink_want(struct store *s, const struct agent_want *w, const char *pin,
 		 const struct member_code *code, const struct queued_order *queued)
 {
@@ -167,10 +183,7 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin,
 	m.card = uplink_bytes(w->card, ACCOUNT_ID_BYTES);
 	m.has_pin = w->has_pin;
 	if (w->has_pin && w->command->pin == AGENT_PIN_SEALED) {
-		m.pin = uplink_bytes(queued->pin_sealed, PIN_TRY_BYTES);
-		m.queued_order = (char *)(uintptr_t)queued->order_no;
-		m.has_queued_amount = 1;
-		m.queued_amount = queued->sale->payable;
+		add_queued(queued, &m);
 	} else if (w->has_pin) {
 		m.pin = seal_pin(s, w, w->id, pin, sealed);
 	} else if (w->has_code) {
