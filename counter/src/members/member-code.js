@@ -6,6 +6,8 @@ import { shallowRef, watch } from '../shared.js'
 
 export const isMemberCode = text => /^9[89]\d{62}$/.test(text)
 
+export const isCodeToPay = text => isMemberCode(text) && text.startsWith('99')
+
 /* A scanner may have lost some digits. No card number has as many. */
 export const mayBeMemberCode = text => /^9[89]\d{39,}$/.test(text)
 

@@ -13,9 +13,9 @@ import { TENDERS } from '../sell/payment.js'
 import { employee, health, readSession, staffName } from '../session.js'
 import { html, money, said, t, word } from '../shared.js'
 import { withShift } from '../shift/actions.js'
-import { queueInWords } from './words.js'
+import { payerOf, queueInWords } from './words.js'
 
-const nameOf = order => `${order.card} · ${money(order.payable)}`
+const nameOf = order => `${payerOf(order)} · ${money(order.payable)}`
 
 function stateOf({ state, message }) {
   if (state !== 'refused') return t('待扣款，恢复联网后自动扣款', 'Waiting; it will be charged automatically')
@@ -176,7 +176,7 @@ function chooseAction(order) {
 
 const Row = ({ of, choose }) => html`<button type="button" onClick=${() => choose(of)}>
   <span>
-    <b>${of.card}</b>
+    <b>${payerOf(of)}</b>
     <small>${whenAndWho(of)}</small>
     <small>${stateOf(of)}</small>
   </span>

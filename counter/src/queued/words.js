@@ -4,6 +4,12 @@ import { count, money, t } from '../shared.js'
 /* Whether an order's answer is that of an order in the queue, which has no entry yet. */
 export const isQueued = answer => Boolean(answer?.queued_at) && !answer.txn
 
+/* The card of a queued order, or else its member. */
+export const payerOf = ({ card, member }) =>
+  card ?? ([member?.name, member?.phone].filter(Boolean).join(' ') || t('未出示卡的会员', 'A member without a card'))
+
+export const payerLabel = ({ card }) => (card ? t('卡号', 'Card') : t('会员', 'Member'))
+
 /* Takes the `queued` of the host's health or of a day. */
 export function queueInWords({ count: n, amount, refused }) {
   const all = t(
@@ -22,6 +28,6 @@ export const chargedLater = () =>
 export const queuedRows = order => [
   null,
   { centred: t('离线收单 · 待扣款', 'NOT CHARGED YET'), style: 'large' },
-  [t('卡号', 'Card'), order.card],
+  [payerLabel(order), order.card ?? payerOf({ member: { phone: order.member?.phone } })],
   { centred: chargedLater() },
 ]

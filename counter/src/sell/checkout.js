@@ -52,6 +52,11 @@ const NO_PIN_CHECK = mistake(
   '尚未扣款。暂时无法验证支付密码，此卡目前不能在本店支付，请选择其他支付方式。',
   'Nothing was charged. The PIN cannot be checked now, so the card cannot pay here. Choose another tender.',
 )
+const TRY_MEMBER_CODE = mistake(
+  '尚未扣款。暂时无法验证支付密码。会员可在会员页开启“免密支付”，再出示会员码；或选择其他支付方式。',
+  'Nothing was charged. The PIN cannot be checked now. The member can turn on “Pay without PIN” on the member’s ' +
+    'page, and show the member code. Otherwise choose another tender.',
+)
 const NO_REFERENCE = mistake(
   '这是商品条码或会员卡号，不是支付流水号。',
   "This is an article's barcode or a card's number, not a payment's reference.",
@@ -445,7 +450,7 @@ function recover(error, { kind, stored }) {
   if (error.code === 'insufficient_here' && stored > 0) return offerReachable(error, stored)
   if (error.code === 'pin_unavailable' && kind !== 'use') {
     edit(data => Object.assign(data, { stored: 0, points: 0 }))
-    return NO_PIN_CHECK
+    return error.could_code_pay ? TRY_MEMBER_CODE : NO_PIN_CHECK
   }
   if (error.code !== 'payable_changed') return error
   sale.shown ??= { ...sale.plan, orders: [] }

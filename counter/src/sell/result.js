@@ -6,7 +6,7 @@ import { warn } from '../parts/notice.js'
 import { LastPayment } from '../payments/state.js'
 import { isRecorded, isUnused } from '../payments/wallets.js'
 import { Reprint } from '../print/print.js'
-import { chargedLater, isQueued } from '../queued/words.js'
+import { chargedLater, isQueued, payerLabel, payerOf } from '../queued/words.js'
 import { count, html, money, t, word } from '../shared.js'
 import { Figure } from './cart.js'
 import { offBy } from './discount.js'
@@ -102,7 +102,7 @@ export function Paid() {
       ${used > 0 && html`<${Figure} name=${t('使用积分', 'Points used')} value=${count(used)} />`}
       ${hasBalance && html`<${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />`}
       ${hasBalance && html`<${Figure} name=${t('本次积分', 'Points earned')} value=${'+' + count(earned)} />`}
-      ${isQueued(answer) && html`<${Figure} name=${t('卡号', 'Card')} value=${answer.card} />`}
+      ${isQueued(answer) && html`<${Figure} name=${payerLabel(answer)} value=${payerOf(answer)} />`}
       ${txns && html`<${Figure} name=${t('小票号', 'Receipt')} value=${txns} />`}
     </dl>
     ${isQueued(answer) && html`<p class="banner limited">${chargedLater()}</p>`}

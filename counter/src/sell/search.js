@@ -1,7 +1,7 @@
 // Decides what a scan, or the text in the search field, means: an article, a receipt or a member.
 import { call, mistake } from '../api.js'
 import { articleName, articleOfCode, articlesNamed } from '../catalog.js'
-import { isMemberCode, mayBeMemberCode, noteCode } from '../members/member-code.js'
+import { isCodeToPay, isMemberCode, mayBeMemberCode, noteCode } from '../members/member-code.js'
 import { SCAN_REFUSED, readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { isTxn } from '../parts/search-field.js'
@@ -175,7 +175,8 @@ export async function lookUpMember(text, { isTyped = false, article, isWanted = 
   else if (isTyped && isPhone(digits)) found = await search({ phone: digits })
   const isCard = found.accounts.length === 0 && !article
   if (isCard) found = await search({ card_no: cardNo })
-  if (found.accounts.length === 0 && mayBeMemberCode(cardNo)) throw codeNotFound(cardNo)
+  if (found.accounts.length === 0 && mayBeMemberCode(cardNo))
+    throw { ...codeNotFound(cardNo), unknownCode: isOffline() && isCodeToPay(cardNo) ? cardNo : null }
   const mayBeCard =
     isOffline() && /^(?=.*\d)[!-~]{5,}$/.test(cardNo) && !isPaymentCode(cardNo) && !(isTyped && isPhone(digits))
   if (found.accounts.length === 0 && !article) throw { ...notFound(text), unknownCode: mayBeCard ? cardNo : null }
