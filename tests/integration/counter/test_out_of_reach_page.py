@@ -197,7 +197,7 @@ class Queued(PageCase):
             page.scan("6900000054321")  # an article that the catalog lacks
             page.see("…4321", ".missed")
             page.tap(None, ".button.queue")
-            page.tap("…" + card[-4:], "dialog button")
+            page.tap("Card …" + card[-4:], "dialog button")
             page.see("does not know the card", "dialog")
             self.look("queue-unknown")
             page.tap("It has a PIN")

@@ -76,6 +76,8 @@ class PhoneAtCounter(PaymentCase):
         self.phone.submit("/sign-in", phone=number)
         self.enter_sms("/code", number)
         self.phone.follow("/register")
+        self.phone.find("[name=pass]").click()
+        self.phone.look("register")
         self.phone.submit("/register", name="林悦", pin=PIN, pin_again=PIN)
 
     def turn_on(self):
@@ -124,8 +126,7 @@ class PhoneAtCounter(PaymentCase):
         wait_until(lambda: "入会即送" in self.visit("/?store=0101"), every=0.5)
         self.register(number)
         wait_until(lambda: "新客见面礼" in self.visit("/coupons"), every=0.5)
-        self.assertIn("付款需输入密码", self.visit("/"))
-        self.turn_on()
+        self.assertNotIn("付款需输入密码", self.visit("/"))
         phone.follow("/top-up")
         phone.submit("/top-up", other_amount="600")
         phone.submit("/pay")
@@ -149,6 +150,32 @@ class PhoneAtCounter(PaymentCase):
 
         self.assertIn("630.00", self.visit("/"))
         self.chain.tribctl("books", "check")
+
+    def test_the_offline_store_queues_a_code_without_the_pin(self):
+        host, member = self.chain.store("0101"), self.member_with_pass(19000)  # the store keeps 12667
+        self.chain.set_quota("queued", 200000)
+        self.addCleanup(self.chain.set_quota, "queued", 0)
+        self.chain.wait_at_rest()
+        code = self.read_screen()
+        self.chain.till("0101", "POST", "/v1/sales",
+                        {"order_no": "first", "card_no": member["card_no"], "amount": 2000, "pin": PIN})
+        self.chain.wait_at_rest()
+
+        with self.chain.offline(host):
+            self.to_payment(code, member["name"], teas=6)
+            self.counter.see("Queue: charge the card later")
+            self.step("F7")
+            self.counter.see(member["name"], "dialog")
+            self.counter.look("queue-code")
+            self.step("Enter")
+            self.counter.see("Queued, not charged yet", ".paid")
+            self.counter.see(member["name"], ".paid")
+            self.assertNotIn(code[-8:], str(self.counter.js(KEPT)))
+            self.next_sale()
+        wait_until(lambda: not self.chain.till("0101", "GET", "/v1/queued-orders")[2]["orders"], every=0.2)
+        self.chain.wait_at_rest()
+
+        self.assertIn("50.00", self.visit("/"))
 
     def test_case_15_a_scanner_that_pauses_after_46_digits_makes_one_scan_which_is_stored_nowhere(self):
         member = self.member_with_pass(10000)
@@ -205,8 +232,6 @@ class PhoneAtCounter(PaymentCase):
         counter, number = self.counter, self.new_phone()
         self.visit("/?store=0101")
         self.register(number)
-        wait_until(lambda: "付款需输入密码" in self.visit("/"), every=0.5)
-        self.turn_on()
         code = self.read_screen()
         self.chain.wait_at_rest()
         self.till("/v1/top-ups", {"card_no": code, "paid": 10000, "tender": "cash"})
@@ -229,8 +254,6 @@ class PhoneAtCounter(PaymentCase):
         phone, counter, number = self.phone, self.counter, self.new_phone()
         self.visit("/?store=0101")
         self.register(number)
-        wait_until(lambda: "付款需输入密码" in self.visit("/"), every=0.5)
-        self.turn_on()
         code = self.read_screen()
         self.chain.wait_at_rest()
         self.till("/v1/top-ups", {"card_no": code, "paid": 150000, "tender": "cash"})

@@ -9,6 +9,7 @@ import pytest
 from clock_chain import ClockChain
 from harness import wait_until
 from member_code_case import HQ_TAG, PIN, MemberCodeCase, forge_code, format_code
+from outputs import files_of
 from tier_rules import publish
 
 RULES = {"name": "codes",
@@ -69,6 +70,53 @@ class TillCodes(MemberCodeCase):
             self.assert_balance(account, before - 3000)
 
     @pytest.mark.quick
+    def allow_queue(self, *hosts):
+        for host in hosts:
+            self.chain.set_quota("queued", 200000, store=host["store"])
+            wait_until(lambda: self.ask(host, "GET", "queued-orders")[1]["queued"]["enabled"])
+
+    def wait_ended(self, host, *orders):
+        """Returns the state of each queued order, or why it was refused."""
+        def states():
+            return [self.ask(host, "GET", f"orders/{x['order_no']}")[1]["orders"][0] for x in orders]
+        wait_until(lambda: all(x["state"] != "queued" for x in states()), every=0.1)
+        return [x.get("why", x["state"]) for x in states()]
+
+    def test_a_code_is_queued_once_within_its_limit_and_with_the_pin_beyond(self):
+        (account, _), (other, _) = self.member(18900), self.member(18900)  # the store keeps 12600 of each
+        self.allow_queue(self.a)
+        self.chain.wait_at_rest()
+        code, big = self.code_of(account), self.code_of(other)
+
+        with self.chain.offline(self.a):
+            first = self.sell(self.a, code, 13200, 202, queue=True)
+            self.sell(self.a, code, 100, "pin_required", queue=True)
+            self.sell(self.a, self.code_of(account), 6801, "pin_required", queue=True)
+            second = self.sell(self.a, big, 13200, 202, queue=True, pin=PIN)
+            self.chain.kill(self.a)
+            self.assertNotIn(code[HQ_TAG].encode(), files_of(self.a["data"]))
+            self.chain.start(self.a)
+
+        self.assertEqual(self.wait_ended(self.a, first, second), ["done", "done"])
+        for paid in (account, other):
+            self.assert_balance(paid, 5700)
+
+    def test_another_store_queues_a_code_that_only_hq_can_verify(self):
+        known, unknown, forged, used = (self.member()[0] for _ in range(4))
+        self.allow_queue(self.b)
+        for account in (known, forged):
+            self.call(self.b, "cards/search", 200, card_no=self.code_of(account))
+        codes = [self.code_of(known), self.code_of(unknown), forge_code(self.chain, self.b, forged), self.code_of(used)]
+        self.sell(self.c, codes[3], 100)
+
+        with self.chain.offline(self.b):
+            self.sell(self.b, format_code(unknown, int(time.time())), 3000, "pin_required", queue=True)
+            orders = [self.sell(self.b, code, 3000, 202, queue=True) for code in codes]
+
+        self.assertEqual(self.wait_ended(self.b, *orders), ["done", "done", "pin_required", "pin_required"])
+        for account, fen in ((known, 57000), (unknown, 57000), (forged, 60000)):
+            self.assert_balance(account, fen)
+
     def test_case_1_a_code_pays_offline_and_its_order_is_replayed_after_an_hour(self):
         self.open_own_store("0201")
         account, _ = self.member()

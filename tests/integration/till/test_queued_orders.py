@@ -1,4 +1,4 @@
-"""An offline store accepts a card at its own risk, and has it pay later (SF1 to SF6), through real daemons."""
+"""An offline store accepts a card at its own risk, and has it pay later (SF1 to SF7), through real daemons."""
 
 import json
 import pathlib
@@ -7,9 +7,12 @@ import shutil
 import pytest
 
 from dated_chain import DatedChain
-from harness import wait_until
+from harness import http, wait_until
+from incarnations_case import REASON
 from outputs import files_of
 from queue_case import PIN, QueueCase
+
+NEW_PIN = "771204"
 
 
 @pytest.mark.slow
@@ -85,8 +88,7 @@ class Queue(QueueCase):
 
     def test_bad_input_has_its_message_and_changes_nothing(self):
         rich, poor, blocked = (self.known_card(paid) for paid in (60000, 2999, 60000))
-        till, account = self.cashier(2), self.call(self.host, "cards/search", 200, card_no=self.known_card(
-            60000, pin=PIN))["accounts"][0]["account"]
+        till, account = self.cashier(2), self.account_of(self.known_card(60000, pin=PIN))
         self.set_limit(self.host, 5000)
         self.cut(self.host)
         self.call(self.host, "cards/block", 200, card_no=blocked)
@@ -98,14 +100,13 @@ class Queue(QueueCase):
             self.queue(till, rich, 20001, "not_queued"),
             self.queue(till, poor, 3000, "not_queued"),
             self.queue(till, rich, 3000, "not_queued", tenders=mixed),
-            self.order(till, "sales", "not_queued", account=account, pin=PIN, amount=3000, queue=True),
+            self.order(till, "sales", "pin_required", account=account, amount=3000, queue=True),
             self.queue(till, "60009999", 3000, "forbidden"),
             self.queue(self.host, "60009999", 3000, "payable_changed", expected_payable=2999),
             self.queue(till, blocked, 3000, "card_blocked"),
             self.sell(till, rich, 3000, "insufficient_here"))]
 
-        self.assertEqual([x["why"] for x in errors[:5]],
-                         ["store_quota", "card_quota", "too_little", "not_by_balance", "no_card"])
+        self.assertEqual([x["why"] for x in errors[:4]], ["store_quota", "card_quota", "too_little", "not_by_balance"])
         self.assertEqual(len({text for x in errors for text in x["message"].values()}), 2 * len(errors))
         self.assertEqual((self.listed(till), self.chain.health(self.host)["seq"]), before)
 
@@ -162,6 +163,113 @@ class Queue(QueueCase):
         self.assertEqual([self.state(x).get("why") for x in orders],
                          ["card_blocked", "pin_required", "unknown_card", None])
         self.assertEqual([self.of_card(card) for card in (blocked, guarded, first)], [5000, 5000, 2000])
+        self.prove()
+
+    def account_of(self, card):
+        return self.call(self.other, "cards/search", 200, card_no=card)["accounts"][0]["account"]
+
+    def at_hq(self, path, **body):
+        hq = self.chain.hq()
+        status, _, answer = http(f"{hq['url']}/v1/{path}", "POST", hq["token"], {"reason": REASON[1], **body}, None, 60)
+        self.assertEqual(status, 200, answer)
+
+    def retry_all(self):
+        """A start tries the refused orders again, and then the waiting ones."""
+        self.chain.restart_with(self.host, "online_wait_ms = 10000")
+        self.wait_sent()
+
+    def test_a_card_that_comes_into_use_later_never_pays(self):
+        opened, opened_here, in_stock, linked, imported = (f"6001{next(self.numbers):06d}" for _ in range(5))
+        old = self.booked_card(50000)
+        self.call(self.other, "cards", card_no=in_stock)
+
+        with self.chain.offline(self.host):
+            orders = [self.queue(self.host, x, 20000) for x in (opened, opened_here, in_stock, linked, imported)]
+            for host, card in ((self.other, opened), (self.host, opened_here)):
+                self.call(host, "cards", card_no=card)
+            for host, card in ((self.other, opened), (self.host, opened_here), (self.other, in_stock)):
+                self.top_up(host, card, 50000)
+            self.wait_for(self.other)
+            self.at_hq("cards/replace", card_no=old, new_card_no=linked)
+            self.at_hq("imports", rows=[{"card_no": imported, "store": "0101", "principal": 50000}])
+        self.wait_sent()
+        self.settle(orders[0], "unknown_card", tender="stored_value")
+
+        self.assertEqual([self.state(x)["why"] for x in orders], ["unknown_card"] * 5)
+        self.assertEqual([self.of_card(x) for x in (opened, opened_here, in_stock, old, imported)], [50000] * 5)
+
+    def test_a_card_or_pin_that_is_replaced_later_still_pays(self):
+        cards = replaced, new_pin, both, merged = [self.known_card(50000, pin=PIN) for _ in range(4)]
+        first_pin, stays = self.booked_card(50000), self.booked_card(100, pin=NEW_PIN)
+
+        with self.chain.offline(self.host):
+            orders = [self.queue(self.host, card, 3000, pin=PIN) for card in cards]
+            orders += [self.queue(self.host, first_pin, 3000)]
+            for card in (new_pin, both, first_pin):
+                self.at_hq("cards/pin", card_no=card, new_pin=NEW_PIN)
+            for card in (replaced, both):
+                self.at_hq("cards/replace", card_no=card, new_card_no=f"7{card}")
+            self.at_hq(f"accounts/{self.account_of(merged)}/merge", into=self.account_of(stays))
+        self.wait_sent()
+
+        self.assertEqual([self.state(x)["state"] for x in orders], ["done"] * 5)
+        self.assertEqual([self.of_card(x) for x in (replaced, new_pin, both, first_pin, stays)], [47000] * 4 + [47100])
+        self.prove()
+
+    def test_a_card_or_pin_that_was_replaced_before_does_not_pay(self):
+        replaced, new_pin, found = (self.known_card(50000, pin=PIN) for _ in range(3))
+
+        with self.chain.offline(self.host):
+            self.at_hq("cards/replace", card_no=replaced, new_card_no=f"7{replaced}")
+            self.at_hq("cards/pin", card_no=new_pin, new_pin=NEW_PIN)
+            self.at_hq("cards/block", card_no=found)
+            orders = [self.queue(self.host, card, 3000, pin=PIN) for card in (replaced, new_pin, found)]
+            self.at_hq("cards/unblock", card_no=found)
+        self.wait_sent()
+
+        self.assertEqual([self.state(x)["why"] for x in orders], ["card_blocked", "pin_wrong", "card_blocked"])
+        self.assertEqual([self.of_card(x) for x in (replaced, new_pin, found)], [50000] * 3)
+
+    def test_a_card_that_is_blocked_later_pays_once_it_is_replaced(self):
+        card = self.known_card(50000)
+        with self.chain.offline(self.host):
+            order = self.queue(self.host, card, 3000)
+            self.at_hq("cards/block", card_no=card)
+        self.wait_sent()
+        self.assertEqual(self.state(order)["why"], "card_blocked")
+
+        self.at_hq("cards/replace", card_no=card, new_card_no=f"7{card}")
+        self.retry_all()
+
+        wait_until(lambda: self.state(order)["state"] == "done", every=0.1)
+        self.prove()
+        self.assertEqual(self.of_card(card), 47000)
+
+    def test_an_earlier_pin_fetches_no_more_than_the_store_may_queue(self):
+        """A host can claim any time for an order. Here HQ has lowered the quota instead."""
+        card = self.known_card(50000, pin=PIN)
+
+        with self.chain.offline(self.host):
+            orders = [self.queue(self.host, card, amount, pin=PIN) for amount in (3000, 2001, 2000)]
+            self.at_hq("cards/pin", card_no=card, new_pin=NEW_PIN)
+            self.chain.set_quota("queued_per_card", 5000, store=self.code)
+        self.wait_sent()
+
+        self.assertEqual([self.state(x).get("why") for x in orders], [None, "pin_required", None])
+        self.assertEqual(self.of_card(card), 45000)
+
+    def test_a_member_without_the_card_is_queued_only_with_the_pin(self):
+        card, unguarded = self.known_card(50000, pin=PIN), self.booked_card(50000)
+        accounts = self.account_of(card), self.account_of(unguarded)
+
+        with self.chain.offline(self.host):
+            orders = [self.order(self.host, "sales", 202, account=x, pin=PIN, amount=15000, queue=True) for x in accounts]
+            self.assertEqual(self.queue(self.host, card, 5001, "not_queued", pin=PIN)["error"]["why"], "card_quota")
+        self.wait_sent()
+
+        self.assertEqual([(x["card"], x["account"]) for x in orders], [(None, x) for x in accounts])
+        self.assertEqual([self.state(x).get("why") for x in orders], [None, "pin_required"])
+        self.assertEqual([self.of_card(x) for x in (card, unguarded)], [35000, 50000])
         self.prove()
 
     def test_an_old_copy_of_the_disk_has_no_order_paid_twice(self):
