@@ -23,9 +23,12 @@ static void add(struct adjustment *a, int64_t lot, int64_t principal, int64_t bo
 	a->list[a->e->n_effects++] = s;
 }
 
-void adjustment_begin(struct adjustment *a, const struct amounts *change, Trib__V1__Entry *e)
+void adjustment_begin(struct adjustment *a, const struct amounts *change, int64_t principal_max,
+		      Trib__V1__Entry *e)
 {
-	*a = (struct adjustment){ .e = e, .terms = TRIB__V1__LOT_TERMS__INIT };
+	*a = (struct adjustment){ .e = e,
+				  .terms = TRIB__V1__LOT_TERMS__INIT,
+				  .room = principal_max };
 	e->effects = a->list;
 	if (change->principal + change->bonus + change->points < 0) {
 		a->lacking =
@@ -52,6 +55,8 @@ static int64_t take(int64_t *lacking, int64_t held)
 void adjustment_offer(struct adjustment *a, int32_t holder, int64_t lot, int64_t principal,
 		      int64_t bonus)
 {
+	if (lot > 0)
+		a->room -= principal;
 	if (holder == 0) {
 		add(a, lot, -take(lot > 0 ? &a->lacking.principal : &a->lacking.points, principal),
 		    -take(&a->lacking.bonus, bonus));
@@ -68,6 +73,8 @@ enum adjustment_verdict adjustment_judge(const struct adjustment *a)
 	if (l->principal > a->away.principal || l->bonus > a->away.bonus ||
 	    l->points > a->away.points)
 		return ADJUSTMENT_TOO_MUCH;
+	if (a->terms.principal > 0 && a->terms.principal > a->room)
+		return ADJUSTMENT_ABOVE_LIMIT;
 	if (a->is_scattered)
 		return ADJUSTMENT_SCATTERED;
 	return l->principal + l->bonus + l->points > 0 ? ADJUSTMENT_RECALL : ADJUSTMENT_READY;

@@ -21,6 +21,7 @@ struct adjustment { /* it points into itself */
 	struct amounts lacking, away; /* still to be taken; what stores hold */
 	bool is_scattered; /* it would need too many slices */
 	Trib__V1__SliceEffect effects[ADJUSTMENT_MAX_SLICES], *list[ADJUSTMENT_MAX_SLICES];
+	int64_t room; /* for further principal */
 	Trib__V1__LotTerms terms;
 };
 
@@ -29,10 +30,13 @@ enum adjustment_verdict {
 	ADJUSTMENT_RECALL, /* stores hold what is lacking */
 	ADJUSTMENT_TOO_MUCH,
 	ADJUSTMENT_SCATTERED,
+	ADJUSTMENT_ABOVE_LIMIT, /* it adds principal, and the account would have too much */
 };
 
-/* The amounts of `change` have one sign. e has its decision already. */
-void adjustment_begin(struct adjustment *a, const struct amounts *change, Trib__V1__Entry *e);
+/* The amounts of `change` have one sign. e has its decision already. Added principal may take
+ * the account's to at most `principal_max` fen. */
+void adjustment_begin(struct adjustment *a, const struct amounts *change, int64_t principal_max,
+		      Trib__V1__Entry *e);
 
 /* Offer each slice of the account, in the order in which they are to be taken. Holder 0 is the
  * pool. */

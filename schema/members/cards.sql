@@ -1331,11 +1331,12 @@ CREATE OR REPLACE FUNCTION trib.request_of(p trib.proposal) RETURNS text LANGUAG
 $$;
 
 -- Returns what the account of a proposal to adjust a balance has: a row for each slice, the newest lot first, and at
--- least one row. `why_not` says why the account cannot be adjusted, or is null.
+-- least one row. `why_not` says why the account cannot be adjusted, or is null. `anonymous_type` is the account's
+-- type if it has no member.
 CREATE OR REPLACE FUNCTION trib.to_adjust(proposal bigint, of uuid)
 RETURNS TABLE (
 	request text, is_done boolean, why_not text, account uuid, holder integer, lot bigint, principal bigint,
-	bonus bigint
+	bonus bigint, anonymous_type text
 )
 LANGUAGE sql STABLE AS $$
 	SELECT p.request,
@@ -1346,7 +1347,8 @@ LANGUAGE sql STABLE AS $$
 			WHEN EXISTS (SELECT FROM trib.card_redo_open r WHERE r.account = a.account)
 				THEN 'account_recovering'
 		END,
-		a.account, h.node, h.lot, h.principal, h.bonus
+		a.account, h.node, h.lot, h.principal, h.bonus,
+		CASE WHEN NOT trib.may_have_member(a.account) THEN a.account_type END
 	FROM (SELECT trib.request_of(x) AS request FROM trib.proposal x WHERE id = $1) p
 	LEFT JOIN trib.account a ON a.account = trib.root(of)
 	LEFT JOIN LATERAL (

@@ -33,6 +33,12 @@ CREATE OR REPLACE FUNCTION trib.member_of(of uuid) RETURNS text LANGUAGE sql STA
 	WHERE account = (SELECT trib.root(of))
 $$;
 
+-- Returns whether an account gets the limits of an account with a member. As in a store, it does if that is unknown.
+CREATE OR REPLACE FUNCTION trib.may_have_member(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT EXISTS (SELECT FROM trib.account WHERE account = ANY (trib.kin(of)) AND has_member IS NOT FALSE)
+		OR trib.member_of(of) IS NOT NULL
+$$;
+
 -- Returns whether an account's member was erased, and the account has got no member since.
 CREATE OR REPLACE FUNCTION trib.is_forgotten(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
 	SELECT EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (trib.kin(of)))

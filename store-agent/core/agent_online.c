@@ -29,7 +29,8 @@ static int64_t paid_on(const struct agent *a, int32_t day)
 
 enum code agent_online_top_up(const struct agent_case *x)
 {
-	const struct top_up_command *cmd = &x->c->top_up;
+	struct top_up_command paid = x->c->top_up;
+	const struct top_up_command *cmd = &paid;
 	const struct agent_want *w = agent_want_find(x->a, x->c);
 	enum code code;
 
@@ -37,6 +38,7 @@ enum code agent_online_top_up(const struct agent_case *x)
 		(void)agent_want_once(x->a, x->c, x->l->account->id, false, x->out);
 		return CODE_HQ_UNREACHABLE;
 	}
+	paid.is_collected = !x->c->is_quote; /* trib-crm asks for a quote before the member pays */
 	code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
 	if (code != CODE_OK)
 		return code;

@@ -100,7 +100,8 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
  * must be new, and the card's `balance_max` holds too. */
 static enum code check_sellers_credit(const struct agent_case *x)
 {
-	const struct top_up_command credit = { .paid = refund_credited(x->e->refund) };
+	const struct top_up_command credit = { .paid = refund_credited(x->e->refund),
+					       .is_collected = true };
 	const Trib__V1__MembershipFacts *f = x->l->account->memberships;
 	const struct agent_want *w = agent_want_find(x->a, x->c);
 	bool is_allowed = false;
@@ -125,7 +126,7 @@ static enum code check_sellers_credit(const struct agent_case *x)
 }
 
 /* A barcode that was scanned as the amount of a cash sale must not become money on a card. So what
- * other tenders paid has the limit of a top-up, unless a manager refunds it. */
+ * other tenders paid has the limit of a member's top-up, unless a manager refunds it. */
 static enum code check_credited(const struct agent_case *x)
 {
 	const struct agent_command *c = x->c;
@@ -134,7 +135,7 @@ static enum code check_credited(const struct agent_case *x)
 	const Trib__V1__Refund *b = x->e->refund;
 	struct till_facts *facts = x->facts;
 	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
-	struct top_up_limits max = limits_of(type, acc->member != ACCOUNT_WITHOUT_MEMBER);
+	struct top_up_limits max = limits_of(type, true);
 
 	/* Otherwise a sale in cash and its refund onto the card would be a top-up. */
 	facts->are_top_ups_forbidden = t->forbids_top_ups && refund_credited(b) > 0;

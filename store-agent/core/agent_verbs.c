@@ -1,6 +1,7 @@
 #include "store-agent/core/agent_verbs.h"
 
 #include "common/core/till/catalog.h"
+#include "common/core/till/store_payment.h"
 #include "store-agent/core/agent_internal.h"
 
 /* Decide an order by `decide`, if it has the PIN or the member code that it needs. */
@@ -30,7 +31,11 @@ static enum code with_pin(const struct agent_case *x,
 
 static enum code decide_top_up(const struct agent_case *x, struct till_facts *facts)
 {
-	return top_up_decide(x->t, x->l->account, &x->c->top_up, &x->a->arena, x->e, facts);
+	struct top_up_command cmd = x->c->top_up;
+
+	/* payment_judge_order() verifies that the order has this payment. */
+	cmd.is_collected = !x->c->is_quote && store_payment_is_ref(cmd.payment_ref);
+	return top_up_decide(x->t, x->l->account, &cmd, &x->a->arena, x->e, facts);
 }
 
 static enum code top_up(const struct agent_case *x)

@@ -18,7 +18,7 @@ WAL_SALES = 500
 def plan_card(plan, connection, number):
     """PER_CARD entries of one card."""
     card = f"6001{number:012}"
-    plan.add(connection, "POST", "/v1/cards", {"card_no": card})
+    plan.add(connection, "POST", "/v1/cards", {"card_no": card, "member": {"name": "Owner"}})
     for i in range(2):
         plan.add(connection, "POST", "/v1/top-ups", {
             "order_no": f"T{number:07}-{i}", "card_no": card, "paid": 250_000, "tender": "cash"})

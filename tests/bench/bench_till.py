@@ -130,7 +130,8 @@ def make_images(programs, directory):
         for budget in (None, {"amount": 10**11, "every": "day"}):
             with open(path, "w", encoding="ascii") as f:
                 json.dump({"name": "bench", "points": [{"id": "points", "points": 1, "per": 100}],
-                           "account_types": [{"name": "default", "top_up_max": PAID, "balance_max": PAID}],
+                           "account_types": [{"name": "default", "top_up_max": PAID, "balance_max": PAID,
+                                              "anonymous_max": PAID}],
                            "promotions": [{"id": "off", "type": "fixed", "value": 100, "budget": budget}]}, f)
             version = chain.publish_rules(path)
             if not wait_until(lambda: (chain.health(store) or {}).get("rules_version") == version, 60):

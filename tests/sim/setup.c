@@ -74,8 +74,8 @@ static Trib__V1__AccountType *account_type(struct world *w)
 	t->offline_keep = keeps[prng_between(&w->prng, 0, 3)];
 	t->offline_keep_away = prng_chance(&w->prng, 250) ? 200 : 0;
 	t->idle_days = 0; /* an account is idle on the next day */
-	t->has_top_up_max = t->has_balance_max = 1;
-	t->top_up_max = AMOUNT_MAX;
+	t->has_anonymous_max = t->has_top_up_max = t->has_balance_max = 1;
+	t->anonymous_max = t->top_up_max = AMOUNT_MAX;
 	t->balance_max = prng_chance(&w->prng, 200) ? 20000 : AMOUNT_MAX;
 	if (w->how.is_scene) {
 		t->consumption = TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA;

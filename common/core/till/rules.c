@@ -100,6 +100,7 @@ static int check_account_type(const Trib__V1__AccountType *t, const char **why)
 	if (!is_within(t->offline_keep, 0, AMOUNT_MAX) ||
 	    !is_within(t->offline_keep_away, 0, AMOUNT_MAX) ||
 	    !is_within(t->code_limit, 0, AMOUNT_MAX) ||
+	    !is_within(t->anonymous_max, 0, AMOUNT_MAX) ||
 	    !is_within(t->idle_days, 0, RULE_DAYS_MAX) ||
 	    (t->has_principal_days && !is_within(t->principal_days, 1, RULE_DAYS_MAX)) ||
 	    !is_within(t->top_up_max, 0, AMOUNT_MAX) || !is_within(t->balance_max, 0, AMOUNT_MAX))

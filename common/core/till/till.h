@@ -101,6 +101,7 @@ struct top_up_command {
 	bool takes_nothing; /* in a quote: the account need not hold `from_balance` */
 	const char *tender; /* stored value if `paid` is 0 */
 	const char *payment_ref; /* or NULL */
+	bool is_collected; /* the chain has the money already: see top_up_limits.h */
 	bool without_bonus; /* the rules give nothing */
 	const char *package; /* that is sold; or NULL */
 	struct { /* the package's terms to which the customer has agreed */

@@ -307,6 +307,8 @@ void compile_account_types(struct compile *c, struct body_scope *list, size_t n)
 		t->top_up_max = body_int(&s, "top_up_max", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
 		t->has_balance_max = body_has(&s, "balance_max");
 		t->balance_max = body_int(&s, "balance_max", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
+		t->has_anonymous_max = body_has(&s, "anonymous_max");
+		t->anonymous_max = body_int(&s, "anonymous_max", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
 		body_end(&s);
 		if (c->body.code == CODE_OK && !c->full)
 			c->set->account_types[c->set->n_account_types++] = t;

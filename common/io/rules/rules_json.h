@@ -11,7 +11,8 @@
  *                       "top_up_max": 500000, "balance_max": 500000, "principal_days": 1095}]}
  *
  * `top_up_max` limits the payment of one top-up, and `balance_max` the paid money on the card after
- * a top-up. Without them the limit is 500000, or 100000 for a card without a member.
+ * a top-up. Both are 500000 by default. For a card without a member, neither is more than
+ * `anonymous_max`, by default 100000.
  *
  * Amounts are in fen. The names, `id`, `points`, `per`, `steps`, `paid` and the account type
  * "default" are required. Everything else may be absent, including the other lists. A bonus expires

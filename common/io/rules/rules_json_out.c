@@ -101,6 +101,7 @@ static json_t *account_type_json(const Trib__V1__AccountType *t)
 	    !put(o, "idle_days", t->has_idle_days, json_integer(t->idle_days)) ||
 	    !put(o, "principal_days", t->has_principal_days, json_integer(t->principal_days)) ||
 	    !put(o, "code_limit", t->has_code_limit, json_integer(t->code_limit)) ||
+	    !put(o, "anonymous_max", t->has_anonymous_max, json_integer(t->anonymous_max)) ||
 	    !put(o, "top_up_max", t->has_top_up_max, json_integer(t->top_up_max)) ||
 	    !put(o, "balance_max", t->has_balance_max, json_integer(t->balance_max))) {
 		json_decref(o);

@@ -253,6 +253,7 @@ function clauses() {
     account_types: [
       clause('top_up_max', t('单笔充值上限', 'Maximum top-up'), 500000, 'money'),
       clause('balance_max', t('余额上限', 'Maximum balance'), 500000, 'money'),
+      clause('anonymous_max', t('不记名卡限额', 'Maximum without a member'), 100000, 'money'),
       clause('code_limit', t('每日免密额度（0 为关闭）', 'Daily limit without PIN (0 is off)'), 20000, 'money'),
       clause('consumption', t('扣款顺序', 'Spent first'), 'bonus_first', {
         pro_rata: t('按比例', 'both in proportion'),

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define ANONYMOUS_MAX 100000 /* fen */
+
 static int till_call_make(const char *path, const char *prefix, const char *order_no, json_t *body,
 			  struct till_call *ret_call)
 {
@@ -22,10 +24,29 @@ static int till_call_make(const char *path, const char *prefix, const char *orde
 	return 0;
 }
 
+/* Whether a top-up from this row on takes the card above the usual limit of one without a member. */
+static bool needs_member(const struct rows *rows, const struct row *row)
+{
+	for (int64_t balance = 0;; row = &rows->rows[row->next]) {
+		if (row->kind != ROW_SPEND)
+			balance += row->amount;
+		else if (row->amount <= balance)
+			balance -= row->amount;
+		if (row->kind == ROW_TOP_UP && balance > ANONYMOUS_MAX)
+			return true;
+		if (row->next == ROW_NONE)
+			return false;
+	}
+}
+
 int till_issue(const struct rows *rows, const struct row *row, struct till_call *ret_call)
 {
+	json_t *member = needs_member(rows, row) ? json_pack("{s:s}", "name", "Replay") : NULL;
+
 	return till_call_make("/v1/cards", "card", rows->text + row->order_no,
-			      json_pack("{s:s}", "card_no", rows->text + row->card_no), ret_call);
+			      json_pack("{s:s, s:o*}", "card_no", rows->text + row->card_no,
+					"member", member),
+			      ret_call);
 }
 
 int till_operate(const struct rows *rows, const struct stores *stores, const struct row *row,

@@ -25,7 +25,7 @@ CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.subject::i
 	SELECT jsonb_agg(jsonb_build_object(
 		'id', encode(uuid_send(a.account), 'hex'),
 		'type', a.account_type,
-		'may_have_member', {MAY_HAVE_MEMBER},
+		'may_have_member', trib.may_have_member(a.account),
 		'sealed_member', trib.member_of(a.account),
 		'card', (SELECT masked FROM trib.cards_of(a.account) ORDER BY state, since DESC LIMIT 1),
 		-- Whoever gets the card also gets its packages.

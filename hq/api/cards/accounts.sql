@@ -53,7 +53,7 @@ SELECT
 		'merged_into', trib.format_account(a.merged_into),
 		'in_old_system', trib.party_name(a.old_system)
 	)),
-	a.account_type, {MAY_HAVE_MEMBER},
+	a.account_type, trib.may_have_member(a.account),
 	(SELECT trib.memberships_of(@account::uuid)) AS memberships,
 	(SELECT EXISTS (SELECT FROM trib.item_lot WHERE account = ANY (trib.kin(@account::uuid)))),
 	(

@@ -1,6 +1,8 @@
 #include "hq/io/cards/adjust.h"
 
+#include "common/core/till/top_up_limits.h"
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/clock.h"
 #include "hq/io/streams.h"
 
 #define ROUND_MS 100
@@ -16,7 +18,8 @@ enum { /* of trib.to_adjust() */
 	HOLDER,
 	LOT,
 	PRINCIPAL,
-	BONUS
+	BONUS,
+	ANONYMOUS_TYPE
 };
 
 static struct {
@@ -65,6 +68,16 @@ static bool recall(const PGresult *rows, const struct adjustment *a, struct card
 	return is_asked;
 }
 
+/* Only the legal limit of a card without a member refuses an adjustment. The others warn of it. */
+static int64_t principal_max(const PGresult *rows)
+{
+	const Trib__V1__RuleSet *rules = rule_sets_in_force(&now.h->rule_sets, hq_wall_ms());
+
+	if (pg_null(rows, 0, ANONYMOUS_TYPE))
+		return INT64_MAX;
+	return limit_without_member(rules_account_type(rules, pg_text(rows, 0, ANONYMOUS_TYPE)));
+}
+
 /* Returns the code of why it is not done; "": it is. */
 static const char *adjust(const PGresult *rows, struct card_batch *b)
 {
@@ -73,6 +86,7 @@ static const char *adjust(const PGresult *rows, struct card_batch *b)
 		[ADJUSTMENT_RECALL] = "holder_offline",
 		[ADJUSTMENT_TOO_MUCH] = "balance_too_low",
 		[ADJUSTMENT_SCATTERED] = "too_many_lots",
+		[ADJUSTMENT_ABOVE_LIMIT] = "limit_exceeded",
 	};
 	Trib__V1__Adjusted body = TRIB__V1__ADJUSTED__INIT;
 	uint8_t account[ACCOUNT_ID_BYTES];
@@ -92,7 +106,7 @@ static const char *adjust(const PGresult *rows, struct card_batch *b)
 	body.ledger_account = now.r.bearer;
 	e.body_case = TRIB__V1__ENTRY__BODY_ADJUSTED;
 	e.adjusted = &body;
-	adjustment_begin(&a, &now.r.change, &e);
+	adjustment_begin(&a, &now.r.change, principal_max(rows), &e);
 	for (int i = 0; i < PQntuples(rows); i++)
 		adjustment_offer(&a, (int32_t)pg_int(rows, i, HOLDER), pg_int(rows, i, LOT),
 				 pg_int(rows, i, PRINCIPAL), pg_int(rows, i, BONUS));

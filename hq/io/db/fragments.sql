@@ -25,15 +25,6 @@ bytes || coalesce((SELECT p.bytes FROM trib.rule_part p WHERE p.hash = part), ''
 -- Bit 62 of a lot's number marks a credit lot. `lot & mask` is the lot that it belongs to, as lot_uncredit() returns.
 4611686018427387903
 
--- fragment: MAY_HAVE_MEMBER
--- Whether the account `a` gets the limits of an account with a member. As in a store, it does if that is unknown.
-EXISTS (
-	SELECT
-	FROM trib.account kin
-	WHERE kin.account = ANY (trib.kin(a.account))
-		AND (kin.has_member IS NOT FALSE OR trib.member_of(kin.account) IS NOT NULL)
-)
-
 -- fragment: STORE_IS_FOUND
 -- Whether the code or a name of the store `s` contains @search, in either case. True if @search is null.
 (@search::text IS NULL OR strpos(lower(s.code), lower(@search)) > 0 OR s.store IN (

@@ -39,8 +39,8 @@ static void begin_chain(unsigned n_stores, unsigned n_steps)
 	world_begin(&w, &how);
 	type = w.rules->account_types[0];
 	*type = *rules_account_type(NULL, "default");
-	type->has_top_up_max = type->has_balance_max = 1;
-	type->top_up_max = type->balance_max = AMOUNT_MAX;
+	type->has_anonymous_max = type->has_top_up_max = type->has_balance_max = 1;
+	type->anonymous_max = type->top_up_max = type->balance_max = AMOUNT_MAX;
 }
 
 /* Returns whether the order waited for HQ. */

@@ -5,11 +5,13 @@ import os
 import unittest
 
 from harness import Chain
+from incarnations_case import REASON
 from outputs import answer_in
 from tills import Card, Lane
 
 HOME, AWAY = "0101", "0201"
-RULES = {"name": "no limits", "account_types": [{"name": "default"}]}  # as older versions wrote them
+RULES = {"name": "limits", "account_types": [{"name": "default", "top_up_max": 500000, "balance_max": 500000},
+                                             {"name": "unset"}, {"name": "small", "anonymous_max": 20000}]}
 
 
 class Limits(unittest.TestCase):
@@ -65,6 +67,26 @@ class Limits(unittest.TestCase):
         self.chain.wait_booked()
         self.assert_done(AWAY, card, 60000)  # HQ reports that the home's money is spent
         card.refund(sale)  # a refund has no limit
+
+    def test_an_account_type_has_its_own_limit_for_cards_without_a_member(self):
+        for no, account_type, limit in ("1005", "unset", 100000), ("1006", "small", 20000):
+            card = Card(self.lanes[HOME], no, account_type=account_type)
+
+            self.assert_limited(HOME, card, limit + 1, limit, 0)
+            self.assert_done(HOME, card, limit)
+
+    def test_no_adjustment_takes_a_card_without_a_member_above_its_limit(self):
+        card, members = Card(self.lanes[HOME], "1007"), Card(self.lanes[HOME], "1008", member={"name": "Xu"})
+        card.top_up(60000)
+        self.chain.wait_booked()
+
+        def adjust(account, *amount):
+            said = self.chain.tribctl_status("-o", "json", "account", "adjust", account, *amount, "--yes", *REASON)[1]
+            return answer_in(said)["outcome"].get("why")
+
+        self.assertEqual([adjust(card.account, "--principal", "400.01"), adjust(card.account, "--principal", "400.00"),
+                          adjust(card.account, "--bonus", "5.00"), adjust(members.account, "--principal", "1000.01")],
+                         ["limit_exceeded", None, None, None])
 
     def test_a_member_s_card_may_have_500000(self):
         card = Card(self.lanes[HOME], "1002", member={"name": "Wang"})

@@ -7,6 +7,7 @@ import signal
 import pytest
 
 from cards_case import CardsCase
+from tills import owner_for
 
 
 @pytest.mark.slow
@@ -14,7 +15,7 @@ class ValueElsewhere(CardsCase):
     def topped_up(self, host, paid):
         """A new card of this test's store, and its top-up at that host."""
         card = self.number()
-        self.call(self.host, "cards", card_no=card)
+        self.call(self.host, "cards", card_no=card, **owner_for(paid))
         self.wait_for(self.host)
         top_up = self.top_up(host, card, paid)
         self.chain.wait_at_rest(self.host, self.other)

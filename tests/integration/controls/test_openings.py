@@ -160,8 +160,8 @@ class Openings(CardsCase):
 
         with self.chain.offline(self.host):
             self.call(self.host, "cards", card_no=unsold)
-            self.top_up(self.host, unsold, 300000)
-        self.wait_balance(self.account(own), 300001)
+            self.top_up(self.host, unsold, 30000)
+        self.wait_balance(self.account(own), 30001)
 
         (kind, store, evidence), = self.exceptions_of(own)
         self.assertEqual((kind, store, evidence["opened_in"], evidence["linked_in"]),

@@ -25,7 +25,7 @@ SEED = seeds()[0]
 STORES, COUNTERS, STAFF = ("0101", "0102"), {"0101": 3, "0102": 2}, (MANAGER, "2")
 # RICE is sold in quarters. CUT is never stocked, and each new catalog changes whether FAN is.
 PRICES = {"TEA": 1257, "CUP": 4999, "PEN": 303, "BAG": 12800, "PIN": 7, "RICE": 1996, "FAN": 2345, "CUT": 6805}
-RULES = {"name": "model", "account_types": [{"name": "default", "top_up_max": 500000, "balance_max": 500000}],
+RULES = {"name": "model", "account_types": [{"name": "default", "top_up_max": 500000, "anonymous_max": 500000}],
          "tiers": [{"name": "gold"}],
          "points": [{"id": "points", "points": 1, "per": 100}],
          "packages": [{"id": "cuts", "name": "Cuts", "uses": 10, "list": 2000, "price": 15005}],

@@ -22,7 +22,7 @@ MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000
 RULES = {
     "name": "packages",
     "account_types": [{"name": "default", "consumption": "bonus_first", "idle_days": 2000, "offline_keep": 10000,
-                       "top_up_max": 500000}],
+                       "anonymous_max": 500000}],
     "points": [{"id": "points", "points": 1, "per": 100}],
     "top_ups": [{"id": "ladder", "steps": [{"paid": 50000, "bonus": 5000}]}],
     "packages": [

@@ -28,7 +28,7 @@ class Liability(MonthsCase):
         super().setUpClass()
         path = os.path.join(cls.chain.dir, "short.json")
         pathlib.Path(path).write_text(json.dumps({**RULES, "account_types": [
-            {"name": "default", "top_up_max": 500000, "balance_max": 500000}, *RULES["account_types"][1:],
+            {"name": "default", "anonymous_max": 500000}, *RULES["account_types"][1:],
             {"name": "short", "principal_days": 1}]}), encoding="ascii")
         cls.chain.publish_rules(path)
         cls.chain.wait_at_rest()

@@ -5,6 +5,7 @@ import time
 from harness import Chain, http, wait_until, with_transit
 from hq_case import WHY
 from incarnations_case import IncarnationsCase
+from tills import owner_for
 
 TODAY = time.strftime("%Y-%m-%d")
 
@@ -38,7 +39,7 @@ class Cards:
 
     def booked_card(self, host, paid, **more):
         card = self.number()
-        self.call(host, "cards", card_no=card, **more)
+        self.call(host, "cards", card_no=card, **{**owner_for(paid), **more})
         self.top_up(host, card, paid)
         self.wait_for(host)
         return card

@@ -8,6 +8,7 @@ import unittest
 import outputs
 from contract_case import CONTRACT
 from harness import Chain, Numbered, http, wait_until
+from tills import owner_for
 
 REASON = ("--reason", "a test")
 
@@ -57,7 +58,7 @@ class IncarnationsCase(Numbered, unittest.TestCase):
     def card(self, host, paid):
         """The number of a new card with so much on it."""
         card = f"6000{next(self.numbers):06d}"
-        self.call(host, "cards", card_no=card)
+        self.call(host, "cards", card_no=card, **owner_for(paid))
         self.top_up(host, card, paid)
         return card
 

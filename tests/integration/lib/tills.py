@@ -118,6 +118,11 @@ class Lane:
         return self.call("GET", path)
 
 
+def owner_for(paid):
+    """The fields with which a card is opened, so that it may have this many fen: above 100000 it needs a member."""
+    return {"member": {"name": "Owner"}} if paid > 100000 else {}
+
+
 class Card:
     """Issues a card, and does with it what a till does. Order numbers are NO-1, NO-2 ..."""
 

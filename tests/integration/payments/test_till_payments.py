@@ -275,6 +275,18 @@ class Payments(StorePaymentCase):
         self.assertIn(payment, self.till(200, "GET payments")["payments"])
         self.assertEqual(len(self.gateways.scans), scans)
 
+    def test_the_limit_of_a_card_without_a_member_refuses_a_quote_but_no_collected_payment(self):
+        card, payment = self.card(100000), self.paid(verb="top_up")
+
+        asked = {"card_no": card, "paid": PRICE, "tender": "wechat"}
+        for path, more in ("top-up-quotes", {}), ("top-ups", {"order_no": self.order_no(), "payment_ref": "4200001"}):
+            answer = self.chain.till("0101", "POST", f"/v1/{path}", {**asked, **more})[2]
+            self.assertEqual(answer["error"]["code"], "limit_exceeded")
+        self.top_up({**payment, "order_no": self.order_no()}, card, "bad_value")
+
+        self.assertEqual(self.top_up(payment, card)["balance"]["principal"], 100000 + PRICE)
+        self.assert_booked(payment)
+
     def test_two_codes_pay_one_sale_but_not_one_top_up(self):
         first, top_up = self.paid(), self.paid(verb="top_up")
 

@@ -10,6 +10,7 @@ import wire
 from hq_link_case import enroll
 from incarnations_case import REASON, IncarnationsCase
 from outputs import files_of
+from tills import owner_for
 from wants_case import Store, WantsCase
 
 PIN = "271828"
@@ -21,7 +22,7 @@ class Stores(IncarnationsCase):
     def setUp(self):
         super().setUp()
         self.no = f"pin{self.code}"
-        self.call(self.host, "cards", card_no=self.no, pin=PIN)
+        self.call(self.host, "cards", card_no=self.no, pin=PIN, **owner_for(150000))
         self.top_up(self.host, self.no, 150000)  # more than the home keeps
         self.wait_incarnations(("active", 100000))
 

@@ -7,7 +7,7 @@ GOLD_YEAR = {"id": "gold-year", "name": "金卡年卡", "tier": "gold", "months"
 MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000, "price": 79900, "valid_days": 365}
 RULES = {
     "name": "salon",
-    "account_types": [{"name": "default", "consumption": "pro_rata", "idle_days": 2000, "top_up_max": 500000}],
+    "account_types": [{"name": "default", "consumption": "pro_rata", "idle_days": 2000, "anonymous_max": 500000}],
     "tiers": [{"name": "gold"}],
     "points": [{"id": "points", "points": 1, "per": 100}],
     "prices": [{"id": "gold-price", "tiers": ["gold"], "sku": ["tea"], "type": "percentage", "value": 10}],

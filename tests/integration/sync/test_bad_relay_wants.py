@@ -8,7 +8,7 @@ import pytest
 
 from bad_relay import BadRelayCase
 from harness import wait_until
-from tills import Card, Lane
+from tills import Card, Lane, owner_for
 from wire import downs, entries, messages
 
 HOME, AWAY = "0101", "0102"
@@ -46,7 +46,7 @@ class WantsCase(BadRelayCase):
 
     def card(self, paid, at=HOME):
         """A new card for this test with a booked top-up of that much."""
-        card = Card(self.lanes[at], f"{self._testMethodName[5:30]}-{at}")
+        card = Card(self.lanes[at], f"{self._testMethodName[5:30]}-{at}", **owner_for(paid))
         card.top_up(paid)
         self.chain.wait_booked()
         return card
@@ -258,7 +258,7 @@ class Delays(WantsCase):
 
     def test_what_went_to_hq_is_counted_before_it_hears_of_it(self):
         self.relay.on_up = lambda batch: [] if gives_back(batch) else [batch]
-        card = Card(self.lanes[HOME], "kept-back")
+        card = Card(self.lanes[HOME], "kept-back", **owner_for(108000))
         card.top_up(108000)  # a store keeps 1000.00
         wait_until(lambda: any(map(gives_back, self.relay.ups)), 30, "the rest is given back, which")
         self.check_parts(card)

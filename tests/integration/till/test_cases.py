@@ -87,7 +87,7 @@ class Cases(unittest.TestCase):
             "top_ups": [{"id": "bonus", "repeat": repeat,
                          "steps": [{"paid": p, "bonus": b} for p, b in steps]}] if steps else [],
             "account_types": [{"name": "default", "consumption": consumption, "clawback": clawback,
-                               "top_up_max": 500000, "balance_max": 500000,
+                               "anonymous_max": 500000,
                                "offline_keep": 500000}]}  # an account's `lots` are only those that the store holds
         if rules == type(self).published:
             return

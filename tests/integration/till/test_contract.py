@@ -254,7 +254,7 @@ class Calls(Case):
         self.cancelled("top_up", "/v1/top-ups", body)
         self.refused(404, "unknown_card", "/v1/top-ups", {**body, "card_no": "no-such-card",
                                                           "order_no": self.order("T")})
-        barcode = {**body, "card_no": self.card(), "order_no": self.order("T"),
+        barcode = {**body, "card_no": self.card(member={"name": "Li"}), "order_no": self.order("T"),
                    "paid": 690123456789}
         error = self.refused(422, "limit_exceeded", "/v1/top-ups", barcode)
         self.assertEqual([error[n] for n in ("paid", "principal", "top_up_max", "balance_max")],

@@ -80,20 +80,20 @@ class StoreCredit(unittest.TestCase):
         till = Lane(url, call(f"{url}/v1/pair", "POST", body={"code": code})[2]["token"])
         self.addCleanup(till.close)
         card = self.card("1009")
-        sale = card.sell_for("cash", 200001)  # the card has no member, so its top-ups end at 100000
+        sale = card.sell_for("cash", 1000001)  # the card has no member, which lowers no limit of a refund
         refund = {"order_no": "M1", "of": {"txn": sale["txn"]}, "to": "stored_value"}
-        refused = till.post("/v1/refunds", {**refund, "amount": 100001})
+        refused = till.post("/v1/refunds", {**refund, "amount": 500001})
         self.assertEqual((refused.status, refused.code, refused.error["param"]),
                          (403, "forbidden", "to"))
-        self.assertIn("1,000.00", refused.error["message"]["en"])
+        self.assertIn("5,000.00", refused.error["message"]["en"])
         self.assertIn("店长", refused.error["message"]["zh"])
-        self.assertEqual(till.post("/v1/refunds", {**refund, "amount": 100000}).status, 201)
+        self.assertEqual(till.post("/v1/refunds", {**refund, "amount": 500000}).status, 201)
         rest = {**refund, "order_no": "M2"}
         self.assertEqual(till.post("/v1/refunds", rest).status, 403)
         self.post(HOME, "/v1/refunds", rest)  # the manager's till
         self.assertTrue(till.post("/v1/refunds", rest).is_replay)
         self.assertEqual(till.post("/v1/orders/M2/cancel", {"verb": "refund", "card_no": card.no}).status, 200)
-        self.assertEqual(card.now()["balance"]["principal"], 100000)
+        self.assertEqual(card.now()["balance"]["principal"], 500000)
 
     def test_another_store_refunds_cancels_and_refunds_in_pieces(self):
         card = self.card("1002")

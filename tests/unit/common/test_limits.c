@@ -10,7 +10,7 @@ static struct store *start(void **state, enum account_member member)
 {
 	struct store *s = *state;
 
-	s->type.has_top_up_max = s->type.has_balance_max = 0;
+	s->type.has_anonymous_max = s->type.has_top_up_max = s->type.has_balance_max = 0;
 	s->acc.member = (int32_t)member;
 	return s;
 }

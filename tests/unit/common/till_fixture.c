@@ -30,8 +30,8 @@ static void rules_start(struct store *s)
 	s->type.name = type_name;
 	s->type.consumption = TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA;
 	s->type.clawback = TRIB__V1__CLAWBACK__CLAWBACK_DEBT;
-	s->type.has_top_up_max = s->type.has_balance_max = 1;
-	s->type.top_up_max = s->type.balance_max = AMOUNT_MAX;
+	s->type.has_anonymous_max = s->type.has_top_up_max = s->type.has_balance_max = 1;
+	s->type.anonymous_max = s->type.top_up_max = s->type.balance_max = AMOUNT_MAX;
 	s->types[0] = &s->type;
 	s->rules.n_account_types = 1;
 	s->rules.account_types = s->types;

@@ -25,8 +25,8 @@ static const Trib__V1__RuleSet *rules(void)
 	type.name = name;
 	type.consumption = TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA;
 	type.clawback = TRIB__V1__CLAWBACK__CLAWBACK_DEBT;
-	type.has_top_up_max = type.has_balance_max = 1;
-	type.top_up_max = type.balance_max = AMOUNT_MAX;
+	type.has_anonymous_max = type.has_top_up_max = type.has_balance_max = 1;
+	type.anonymous_max = type.top_up_max = type.balance_max = AMOUNT_MAX;
 	set.n_account_types = 1;
 	set.account_types = types;
 	set.version = 3;

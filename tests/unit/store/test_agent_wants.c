@@ -169,7 +169,8 @@ static void a_top_up_above_the_limit_is_refused_by_what_hq_reports_now(void **st
 	struct grant_fixture g;
 	bool is_known;
 
-	type->has_top_up_max = type->has_balance_max = 0; /* until the next test */
+	type->has_anonymous_max = type->has_top_up_max = type->has_balance_max =
+		0; /* until the next test */
 	fixture_fill(s, CARD, 50000);
 	assert_int_equal(fixture_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* nobody to ask */
 	grant_fixture_init(s, &g, 0, 60000);
