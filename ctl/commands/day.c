@@ -25,7 +25,7 @@ static void tidy_day(const struct ctl *ctl, json_t *day)
 	answer_retitle(ctl, day, "difference", "day_difference");
 	answer_retitle(ctl, day, "sales", "today.sales");
 	answer_retitle(ctl, day, "top_ups", "today.top_ups");
-	answer_retitle(ctl, day, "refunds", "today.refunds");
+	answer_retitle(ctl, day, "refunds", "day.refunds");
 	if (json_is_false(json_object_get(day, "partial")))
 		answer_retitle(ctl, day, "partial", NULL);
 	if (json_is_null(json_object_get(day, "offline_since")))
@@ -101,7 +101,7 @@ static int day_list(struct ctl *ctl, const struct args *args)
 		 only_store != NULL ? client_segment(only_store, code) : "");
 	if (!options_add_range(args, path))
 		return EXIT_USAGE;
-	ctl->totals = "books tills day_difference today.top_ups today.sales today.refunds";
+	ctl->totals = "books tills day_difference today.top_ups today.sales day.refunds";
 	if (service_choose(ctl, 1u << TARGET_RELAY) == TARGET_RELAY)
 		return list_at_relay(ctl, args, path);
 	stores = json_array();

@@ -162,7 +162,8 @@ COMMENT ON COLUMN book.day.difference IS 'Books less tills, in fen. 账面减收
 COMMENT ON COLUMN book.day.sales IS
 	'All sales, by all tenders, less cancellations, in fen. 扣除撤销后的消费金额，含各种支付方式（分）。';
 COMMENT ON COLUMN book.day.top_ups IS 'Paid for top-ups, less cancellations, in fen. 扣除撤销后的充值实收（分）。';
-COMMENT ON COLUMN book.day.refunds IS 'Refunds of sales and top-ups, in fen. 消费退款和充值退款（分）。';
+COMMENT ON COLUMN book.day.refunds IS
+	'What this store''s tills have refunded of sales and top-ups, in fen. 本店经办的消费退款和充值退款（分）。';
 COMMENT ON COLUMN book.day.closed_by IS
 	'Who closed the day: `store` or `hq`. Null if it is not closed. 由门店或总部日结；空：尚未日结。';
 COMMENT ON COLUMN book.day.closed_at IS 'When the store closed the day. 门店日结的时间。';

@@ -36,6 +36,31 @@ LANGUAGE sql IMMUTABLE AS $$
 		OR $1 = trib.kind_no('reversal') AND $3 <> 0
 $$;
 
+-- Returns the store for which a refund or a reversal of the node `own` counts, as in the reports (RR1). That is the
+-- seller of a service, whoever refunds it, and the issuer of a top-up that HQ refunds. Returns null if HQ pays nothing
+-- out for a top-up (RR7).
+CREATE OR REPLACE FUNCTION trib.refunding_store(own integer, kind integer, bytes bytea)
+RETURNS integer
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+	body bytea := trib.field_of(bytes, kind);
+	-- A reversal has a refund in its field 3, or that of a top-up in its field 4.
+	of_sale bytea := CASE kind
+		WHEN trib.kind_no('refund') THEN body
+		WHEN trib.kind_no('reversal') THEN trib.field_of(body, 3)
+	END;
+BEGIN
+	IF trib.int_of(of_sale, 31) <> 0 THEN -- is_service, and of_node
+		RETURN coalesce(trib.number_of(trib.field_of(of_sale, 3)), own);
+	END IF;
+	IF own <> 0 OR kind <> trib.kind_no('refund_top_up') THEN
+		RETURN own;
+	END IF;
+	-- The type of paid_out, and of_node.
+	RETURN CASE WHEN trib.field_of(trib.field_of(body, 5), 1) <> 'stored_value' THEN trib.int_of(body, 40) END;
+END
+$$;
+
 -- Returns the range of each incarnation's entries after its cursor, with at most `most` entries.
 CREATE OR REPLACE FUNCTION trib.unsummed(most bigint)
 RETURNS TABLE (store integer, incarnation integer, from_seq bigint, to_seq bigint)
@@ -43,22 +68,35 @@ LANGUAGE sql STABLE AS $$
 	SELECT store, incarnation, coalesce(c.seq, 0) + 1, least(i.booked_seq, coalesce(c.seq, 0) + most)
 	FROM trib.incarnation i
 	LEFT JOIN trib.slot_cursor c USING (store, incarnation)
-	WHERE store > 0 AND i.booked_seq > coalesce(c.seq, 0)
+	WHERE i.booked_seq > coalesce(c.seq, 0)
 $$;
 
 -- Returns the 5-minute slots of a range of booked entries, from the business day `first_day` on. A walk-in sale counts
--- twice: as a sale, and as the kind -36.
+-- twice: as a sale, and as the kind -36. A refund may count for another store. Only refunds' bytes are read, and
+-- OFFSET 0 keeps that to once for each.
 CREATE OR REPLACE FUNCTION trib.slots_of(
 	store integer, incarnation integer, from_seq bigint, to_seq bigint, first_day date
 )
 RETURNS SETOF trib.slot_total
 LANGUAGE sql STABLE AS $$
-	SELECT 5, e.business_day, $1, x.slot, k.kind, sum(x.count), sum(x.amount)
+	SELECT 5, e.business_day, o.store, x.slot, k.kind, sum(x.count), sum(x.amount)
 	FROM trib.entry e, trib.slot_of(e.kind, e.at, e.amount, e.cancels) x,
 		LATERAL (
 			SELECT x.kind UNION ALL SELECT -x.kind WHERE x.kind = trib.kind_no('sale') AND e.account IS NULL
-		) k(kind)
-	WHERE e.store = $1
+		) k(kind),
+		LATERAL (
+			SELECT CASE
+				WHEN e.kind <> ALL (trib.kind_nos('refund', 'refund_top_up', 'reversal')) THEN $1
+				WHEN trib.is_booked($1, $2, e.seq) -- other entries may be malformed
+					THEN (
+						SELECT trib.refunding_store($1, e.kind, j.bytes)
+						FROM trib.entry_at($1, $2, e.seq) j
+					)
+			END
+			OFFSET 0
+		) o(store)
+	WHERE o.store IS NOT NULL
+		AND e.store = $1
 		AND e.incarnation = $2
 		AND e.first_seq BETWEEN $3 - 511 AND $4
 		AND e.last_seq >= $3
@@ -69,7 +107,7 @@ LANGUAGE sql STABLE AS $$
 			FROM trib.quarantine q
 			WHERE q.store = $1 AND q.incarnation = $2 AND q.seq BETWEEN $3 AND $4
 		)
-	GROUP BY 2, 4, 5
+	GROUP BY 2, 3, 4, 5
 $$;
 
 -- Sums a bounded number of entries into trib.slot_total, and deletes days older than nine. Returns whether there may
@@ -119,18 +157,24 @@ $$;
 -- Returns the booked orders of the stores that the reader sees, for each store's current business day and for the day
 -- a week before. `hour` counts from the midnight that begins the day's date, so it goes beyond 23 where stores close
 -- late. `is_elapsed` is true for today, and for last week up to the same time. The 5-minute slots are read only for the
--- hour that was running a week ago. `stores` limits the result to these stores, unless it is null.
+-- hour that was running a week ago. `stores` limits the result to these stores, unless it is null. As in the reports,
+-- the chain has HQ's refunds of what no store has sold, on the day of its stores.
 CREATE OR REPLACE FUNCTION trib.slots(stores integer[])
 RETURNS TABLE (
 	store integer, is_today boolean, is_elapsed boolean, hour integer, kind smallint, count bigint, amount numeric
 )
 LANGUAGE sql STABLE AS $$
 	WITH compared_day AS MATERIALIZED (
-		SELECT s.store, day,
-			day = trib.day_at(s, now()) AS is_today,
-			day::timestamp AT TIME ZONE s.time_zone AS midnight
-		FROM trib.store s, LATERAL (VALUES (trib.day_at(s, now())), (trib.day_at(s, now()) - 7)) d(day)
-		WHERE s.store > 0 AND (stores IS NULL OR s.store IN (SELECT unnest(stores)))
+		SELECT s.store, day, day = today AS is_today, day::timestamp AT TIME ZONE s.time_zone AS midnight
+		FROM trib.store s,
+			LATERAL (
+				SELECT CASE s.store
+					WHEN 0 THEN (SELECT max(trib.day_at(o, now())) FROM trib.store o WHERE o.store > 0)
+					ELSE trib.day_at(s, now())
+				END
+			) p(today),
+			LATERAL (VALUES (today), (today - 7)) d(day)
+		WHERE (s.store > 0 OR trib.sees_chain()) AND (stores IS NULL OR s.store IN (SELECT unnest(stores)))
 	),
 	week_ago AS MATERIALIZED (SELECT date_bin('1 hour', now() - interval '7 days', '2000-01-01Z')),
 	unsummed AS MATERIALIZED (
@@ -146,7 +190,6 @@ LANGUAGE sql STABLE AS $$
 			)
 		) u,
 			trib.slots_of(u.store, u.incarnation, u.from_seq, u.to_seq, current_date - 9) s
-		WHERE u.store IN (SELECT store FROM compared_day)
 	)
 	SELECT s.store, s.is_today,
 		s.is_today OR t.slot <= now() - interval '7 days 5 minutes',

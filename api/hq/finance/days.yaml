@@ -189,7 +189,7 @@ components:
                     difference: {type: [integer, 'null'], description: Books less tills.}
                     sales: {type: integer}
                     top_ups: {type: integer}
-                    refunds: {type: integer}
+                    refunds: {type: integer, description: What this store's tills have refunded.}
                     closed_by: {enum: [store, hq, null]}
                     closed_at: {type: [string, 'null'], format: date-time}
                     operator: {type: [string, 'null']}
@@ -215,7 +215,7 @@ components:
         difference: {type: [integer, 'null'], description: Books less tills.}
         sales: {type: integer}
         top_ups: {type: integer}
-        refunds: {type: integer}
+        refunds: {type: integer, description: What this store's tills have refunded.}
         closed_by: {enum: [store, hq, null]}
         closed_at: {type: [string, 'null'], format: date-time}
         operator: {type: [string, 'null']}

@@ -12,7 +12,7 @@ import { Page } from '../parts/page.js'
 import { RecentHits } from './loss-prevention.js'
 import { may } from '../session.js'
 import { FirstSteps } from './first-steps.js'
-import { StoresToday, relayAdvice } from '../stores/stores.js'
+import { StoresToday, refundedAtTills, relayAdvice } from '../stores/stores.js'
 
 /* Title and detail of each kind of task. `store` is the first store or article that the task is about. */
 const TASKS = {
@@ -124,7 +124,7 @@ function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
   return html`<dl class="card metrics">
     ${metric(t('销售额', 'Sales'), sales)}
     ${metric(t('充值', 'Top-ups'), topUps)}
-    ${metric(t('退款', 'Refunds'), refunds)}
+    ${metric(refundedAtTills(), refunds)}
     <${Metric}
       title=${t('储值余额', 'Liability')}
       value=${t('未知', 'Unknown')}

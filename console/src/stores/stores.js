@@ -45,6 +45,9 @@ const TROUBLES = {
 
 const offlineRelay = store => store.state === 'offline' && store.offline_relay
 
+/* A relay counts a refund for the store that has made it, and has none of HQ's. */
+export const refundedAtTills = () => t('门店经办退款', 'Refunded at tills')
+
 export const relayAdvice = () =>
   t(
     '请运维人员检查中继，无须联系门店。门店可照常收银。',
@@ -172,7 +175,7 @@ async function readAllToday() {
 
 const totalOfAll = (amount, isLowerBound) => (isLowerBound ? atLeast : money)(amount)
 
-export function StoresToday({ today: { stores, next, sales, top_ups: topUps, refunds, coverage } }) {
+export function StoresToday({ today: { stores, next, sales, top_ups: topUps, refunds, coverage, hq } }) {
   const all = ({ amount }) => ({ totalOfAll: totalOfAll(amount, coverage.behind.some(isOffline)) })
   const [shown, inChain] = [count(stores.length), count(coverage.stores)]
   return html`${
@@ -206,7 +209,7 @@ export function StoresToday({ today: { stores, next, sales, top_ups: topUps, ref
         value: store => store.today.sales_last_week,
       },
       figure(t('充值', 'Top-ups'), 'top_ups', all(topUps)),
-      figure(t('退款', 'Refunds'), 'refunds', { minor: true, ...all(refunds) }),
+      figure(hq ? refundedAtTills() : t('退款', 'Refunds'), 'refunds', { minor: true, ...all(refunds) }),
     ].filter(Boolean)}
   />`
 }
