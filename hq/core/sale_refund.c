@@ -28,6 +28,9 @@ enum code sale_refund_decide(const struct account *pool, const struct sale_refun
 					     .business_day = how->day };
 	const struct refund_command command = { .has_amount = how->amount > 0,
 						.amount = how->amount,
+						.n_lines = how->n_lines,
+						.lines = how->lines,
+						.is_not_restocked = true,
 						.to_card = true,
 						.spares_payers = how->buyer == NULL };
 	const struct received received = { how->buyer,       false,        how->of.entry,

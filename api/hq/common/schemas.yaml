@@ -740,6 +740,25 @@ components:
       format: int32
       description: A version of the privacy notice.
 
+    RefundedLines:
+      type: array
+      description: The lines of the sale whose pieces are refunded.
+      items:
+        type: object
+        required: [line, sku, qty, net]
+        properties:
+          line: {type: integer}
+          sku: {type: string}
+          sku_name: {$ref: '#/components/schemas/Text'}
+          category: {type: [string, 'null']}
+          category_name: {$ref: '#/components/schemas/Text'}
+          qty: {type: integer, description: In thousandths.}
+          qty_unit: {type: string, description: Of a weighed line.}
+          net: {type: integer, description: 'What is refunded for them, in fen.'}
+          staff: {type: string}
+          second_staff: {type: string}
+          second_percent: {type: integer}
+
     Proposal:
       type: object
       required: [id, subject, action, reason, by, at, state]
@@ -834,6 +853,7 @@ components:
           type: integer
           description: What the balance gains, in fen. Bonus that has expired is not part of it.
         credited: {type: integer, description: The part of that which other tenders had paid. It is new stored value.}
+        lines: {$ref: '#/components/schemas/RefundedLines'}
         uses_returned: {type: integer, description: Of a package.}
         coupons_returned: {type: integer}
         points_change: {type: integer}

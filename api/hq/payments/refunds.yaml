@@ -41,9 +41,21 @@ paths:
           application/json:
             schema:
               type: object
-              required: [amount, reason]
+              required: [reason]
               properties:
                 amount: {type: integer, minimum: 1, maximum: 1000000000000, description: In fen.}
+                lines:
+                  type: array
+                  description: In place of `amount`. No goods come back, so the seller keeps their cost.
+                  minItems: 1
+                  maxItems: 20
+                  items:
+                    type: object
+                    required: [line, qty]
+                    properties:
+                      line: {type: integer, minimum: 1, maximum: 500}
+                      qty: {type: integer, minimum: 1, maximum: 1000000000, description: In thousandths.}
+                    additionalProperties: false
                 reason: {$ref: '#/components/schemas/Reason'}
               additionalProperties: false
       responses:
@@ -230,6 +242,7 @@ components:
           type: integer
           description: What the balance gains, in fen. Bonus that has expired is not part of it.
         credited: {type: integer, description: The part of that which other tenders had paid. It is new stored value.}
+        lines: {$ref: '#/components/schemas/RefundedLines'}
         uses_returned: {type: integer, description: Of a package.}
         coupons_returned: {type: integer}
         points_change: {type: integer}

@@ -197,13 +197,12 @@ static int put_returned(const struct receipt *of, const struct sold *before,
 	return body->returned != NULL ? 0 : ERR_FULL;
 }
 
-/* Only a refund that would otherwise move stock is marked (CT10). */
-static bool returns_stocked(const Trib__V1__Sale *sale, const struct sold *before,
-			    const struct sold *after)
+/* Only a refund that would otherwise return goods, and their cost, is marked (CT10). */
+static bool returns_pieces(const Trib__V1__Sale *sale, const struct sold *before,
+			   const struct sold *after)
 {
 	for (size_t i = 0; i < sale->n_lines && i < after->n; i++) {
-		if (sale->lines[i]->is_stocked &&
-		    after->lines[i].back_qty != before->lines[i].back_qty)
+		if (after->lines[i].back_qty != before->lines[i].back_qty)
 			return true;
 	}
 	return false;
@@ -226,7 +225,7 @@ enum code refund_lines(const struct receipt *of, const struct refund_command *cm
 	    put_discounts(sale, &before, &after, a, body) < 0 ||
 	    put_returned(of, &before, &after, a, body) < 0)
 		return CODE_INTERNAL;
-	body->has_is_not_restocked = body->is_not_restocked =
-		cmd->is_not_restocked && returns_stocked(sale, &before, &after);
+	body->has_is_not_restocked = body->is_not_restocked = cmd->is_not_restocked &&
+							      returns_pieces(sale, &before, &after);
 	return CODE_OK;
 }

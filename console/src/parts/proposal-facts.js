@@ -1,11 +1,12 @@
 // Shows what a waiting proposal would change: whose account, its balance before and after, what an exception is about,
 // a month's open items, a list of stores, and HQ's warnings.
 import { html } from '../libraries.js'
-import { said, t } from '../language.js'
+import { nameIn, said, t } from '../language.js'
 import { campaignFacts } from '../marketing/campaign-words.js'
 import { settingsFacts } from '../payments/provider-words.js'
 import { count, moment, money, timeOfDay } from '../format.js'
 import { cardName, isNoCard } from '../members/marks.js'
+import { pieces } from '../numbers.js'
 import { title } from '../access/exception-words.js'
 import { entityName, regionName, storeName } from './names.js'
 
@@ -83,7 +84,9 @@ function closingFacts(p) {
 
 function refundFacts(p) {
   if (p.refundable === undefined || p.outcome?.why) return []
+  const named = lines => joined(lines.map(line => `${nameIn(line, 'sku')} × ${pieces(line.qty, line.qty_unit)}`))
   return [
+    [t('商品', 'Articles'), p.lines ?? 0, named],
     [t('小票可退', 'Left of the receipt'), p.refundable, money],
     [t('退入余额', 'Onto the balance'), p.to_balance, money],
     [t('其中现金等转为储值', 'Of that, cash and the like that becomes stored value'), p.credited, money],

@@ -1,11 +1,22 @@
 /* Admin API: shows what the refund of a sale would put onto its card, and proposes that refund. It also shows
  * what the refund of a top-up would pay. Called by gate.c. */
 #include "hq/api/gate.h"
+#include "hq/api/reports/transaction_json.h"
 #include "hq/io/approvals/card_proposals.h"
 #include "hq/io/cards/payouts.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/api/cards/refunds.sql.h"
+
+/* A proposal has lines only if the user has chosen them. */
+static void add_lines(const struct call *c, const struct payout_result *r, json_t *terms)
+{
+	json_t *lines = transaction_refunded_lines(r->refund_entry->refund, r->sale);
+
+	if (json_array_size(lines) > 0 && (call_has(c, "lines") || !call_has(c, "reason")))
+		sqljson_set(terms, json_pack("{s:O}", "lines", lines));
+	json_decref(lines);
+}
 
 /* The proposal's terms are the preview, so its MAC covers all that the approver sees. */
 static void answer(struct call *c, const struct payout_result *r)
@@ -24,6 +35,7 @@ static void answer(struct call *c, const struct payout_result *r)
 	if (s->to_payer > 0)
 		sqljson_set(terms,
 			    json_pack("{s:I}", "refunded_to_payer", (json_int_t)s->to_payer));
+	add_lines(c, r, terms);
 	account_format(r->account, account);
 	if (call_has(c, "reason")) {
 		api_propose_instead(c->req, &refund_proposals, account, terms,
@@ -64,8 +76,13 @@ static void on_previewed(void *ctx, const struct payout_result *r)
 		api_refuse(c->req, HQ_ERROR_RECEIPT_EXCEEDED);
 		break;
 	case PAYOUT_PART_OF_USE:
-		call_refuse(c, CODE_BAD_VALUE, "amount", "次卡只能整次退回",
-			    "a package's uses come back only whole");
+		if (call_has(c, "lines"))
+			call_refuse(
+				c, CODE_BAD_VALUE, "lines", "小票没有这一行，或该商品只能整件退款",
+				"the receipt has no such line, or its pieces are refunded only whole");
+		else
+			call_refuse(c, CODE_BAD_VALUE, "amount", "次卡只能整次退回",
+				    "a package's uses come back only whole");
 		break;
 	case PAYOUT_NO_TOP_UPS:
 		api_refuse(c->req, HQ_ERROR_SELLER_TAKES_NO_TOP_UPS);
@@ -96,6 +113,7 @@ static void on_sale(struct call *c, const PGresult *rows)
 	};
 
 	action_log_found(c->req, rows, SALE_ACCOUNT);
+	cards_read_refund_lines(call_json(c, "lines"), &r.sale);
 	if (read_sale(c, &r.sale) && pg_uuid(rows, 0, SALE_ACCOUNT, r.account) == 0)
 		cards_pay_out(c->h, &r);
 	else
@@ -119,7 +137,11 @@ static void read_entry(struct call *c, struct statement s, call_step *next)
 /* Serves both calls. Only the proposal has a reason. */
 void call_refund_sale(struct call *c)
 {
-	read_entry(c, STATEMENT(sale), on_sale);
+	if (call_has(c, "reason") && call_has(c, "amount") == call_has(c, "lines"))
+		call_refuse(c, CODE_BAD_VALUE, "amount", "请填写金额或选择商品，二者只能给出一项",
+			    "give either an amount or lines");
+	else
+		read_entry(c, STATEMENT(sale), on_sale);
 }
 
 /* ---- a top-up; the call's state is its request ---- */

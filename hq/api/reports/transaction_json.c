@@ -189,6 +189,19 @@ json_t *transaction_member_json(const struct transaction *t)
 	return receipt;
 }
 
+json_t *transaction_refunded_lines(const Trib__V1__Refund *b, const Trib__V1__Entry *sale)
+{
+	json_t *lines = json_array();
+
+	for (size_t i = 0; b->returned != NULL && i < sale->sale->n_lines; i++) {
+		struct line_back back = returned_by(b, i);
+
+		if (back.qty_milli > 0)
+			sqljson_append(lines, line_json(sale, i, back.qty_milli, back.amount));
+	}
+	return lines;
+}
+
 /* Only the sale, which may be NULL, has the names of the articles that come back. */
 static void add_refund(json_t *receipt, const Trib__V1__Refund *b, int64_t sign,
 		       const Trib__V1__Entry *of)

@@ -38,6 +38,9 @@ json_t *transaction_json(const struct transaction_row *x);
  * is no transaction. */
 json_t *transaction_receipt_json(const struct call *c, const PGresult *rows);
 
+/* The lines of which a refund of this sale takes pieces, as a new array. */
+json_t *transaction_refunded_lines(const Trib__V1__Refund *b, const Trib__V1__Entry *sale);
+
 /* What a member sees of a receipt, as a new reference: its tenders, and a sale's discounts and first 100 lines. */
 json_t *transaction_member_json(const struct transaction *t);
 

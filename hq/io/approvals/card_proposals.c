@@ -365,6 +365,7 @@ static void refund_sale(const struct proposal *p)
 		return;
 	}
 	r.amount = amount;
+	cards_read_refund_lines(json_object_get(p->terms, "lines"), &r.sale);
 	r.sale.refundable = refundable;
 	r.sale.points_waived = waived;
 	r.sale.to_payer = json_integer_value(json_object_get(p->terms, "refunded_to_payer"));

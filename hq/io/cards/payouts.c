@@ -315,7 +315,9 @@ static enum code build_refund(struct paying *x, const json_t *row)
 					   .refunded = number_of(row, "refunded"),
 					   .n_lots = p->n_records,
 					   .lots = p->records },
-				   .amount = x->r.amount,
+				   .amount = x->r.sale.n_lines == 0 ? x->r.amount : 0,
+				   .n_lines = x->r.sale.n_lines,
+				   .lines = x->r.sale.lines,
 				   .day = p->day,
 				   .decision_no = cards_next_decision_no(x->h),
 				   .wall_ms = x->wall_ms };
@@ -335,6 +337,8 @@ static enum code build_refund(struct paying *x, const json_t *row)
 		sale->sale->points_earned = 0;
 	}
 	p->n_entries = 1;
+	x->result.sale = sale;
+	x->result.refund_entry = &p->entries[0];
 	return sale_refund_decide(&p->pool, &how, &p->arena, &p->entries[0], &x->result.refund);
 }
 
@@ -355,7 +359,7 @@ static enum payout_verdict judge_sale(struct paying *x, const PGresult *rows, js
 		return PAYOUT_AMOUNT_DIFFERS;
 	if (code != CODE_OK)
 		return PAYOUT_NOTHING_LEFT;
-	if (!is_preview && sums->to_payer != x->r.sale.to_payer)
+	if (!is_preview && (sums->to_payer != x->r.sale.to_payer || sums->amount != x->r.amount))
 		return PAYOUT_AMOUNT_DIFFERS;
 	/* No store could refund a transferred membership to its tenders instead. */
 	if (sums->credited > 0 && json_is_null(json_object_get(row, "buyer")) &&
@@ -594,6 +598,19 @@ void cards_pay_out(struct hqd *h, const struct payout_request *r)
 	request = sqljson_finish(request_json(x));
 	db_query(h->decisions, holdings_sql, 1, (const char *const[]){ request }, on_previewed, x);
 	free(request);
+}
+
+void cards_read_refund_lines(const json_t *lines, struct payout_sale *ret)
+{
+	size_t n = json_array_size(lines);
+
+	ret->n_lines = n < PAYOUT_MAX_LINES ? n : PAYOUT_MAX_LINES;
+	for (size_t i = 0; i < ret->n_lines; i++) {
+		const json_t *l = json_array_get(lines, i);
+
+		ret->lines[i] = (struct refund_line){ (uint32_t)number_of(l, "line") - 1,
+						      number_of(l, "qty") };
+	}
 }
 
 const char *cards_payout_failure(enum payout_verdict verdict)

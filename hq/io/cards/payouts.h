@@ -27,7 +27,7 @@ enum payout_verdict {
 
 	/* These are only of a sale's refund. */
 	PAYOUT_ACCOUNT_CLOSED,
-	PAYOUT_PART_OF_USE,
+	PAYOUT_PART_OF_USE, /* or of a piece; or the sale has no such line */
 	PAYOUT_NO_TOP_UPS, /* the seller takes none, so it must not issue a lot */
 };
 
@@ -38,13 +38,18 @@ struct payout_result {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* that remains after merges */
 	struct payout_sums sums; /* with PAYOUT_READY */
 	struct sale_refund_sums refund; /* in place of these, if a sale is refunded */
+	const Trib__V1__Entry *sale, *refund_entry; /* with `refund`; borrowed during done() */
 	char holder[STORE_CODE_MAX]; /* the store that is offline, or whose host is fenced */
 };
+
+#define PAYOUT_MAX_LINES SALE_MAX_LINES /* chosen lines bring their options */
 
 struct payout_sale {
 	char store[STORE_CODE_MAX];
 	uint32_t incarnation;
 	uint64_t seq; /* 0: no sale is refunded */
+	size_t n_lines; /* 0: an amount is refunded. Otherwise the amount follows from these */
+	struct refund_line lines[PAYOUT_MAX_LINES];
 
 	/* What the users have seen. HQ refuses if another amount is left, or it would waive more points. A
 	 * preview ignores both. */
@@ -78,6 +83,9 @@ struct payout_request {
 /* Decide the request, and carry it out. Copies it. HQ recalls nothing unless all holders are online. If one of
  * them then does not answer, what the others have returned stays in the pool. */
 void cards_pay_out(struct hqd *h, const struct payout_request *r);
+
+/* Read a JSON array of {line, qty}, which may be NULL, into ret->lines. Lines count from 1 there. */
+void cards_read_refund_lines(const json_t *lines, struct payout_sale *ret);
 
 /* The `why` of a proposal's outcome, as static text. NULL: the verdict is no failure. */
 const char *cards_payout_failure(enum payout_verdict verdict);

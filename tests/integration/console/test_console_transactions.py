@@ -124,6 +124,28 @@ class RefundBySupport(ConsoleCase):
         page.move(f"/cards?account={account}")
         page.see("¥300.00", ".metrics")
 
+    def test_support_refunds_an_article_of_a_receipt(self):
+        page = self.page
+        self.till("0101", "cards", card_no="6217000003")
+        txn = self.till("0101", "sales", order_no="A", card_no="6217000003", tenders=[{"type": "cash", "amount": 8000}],
+                        lines=[{"sku": "tea", "qty": 2000, "amount": 5000},
+                               {"sku": "cake", "qty": 1000, "amount": 3000}])["txn"]
+        self.chain.wait_booked()
+        self.require_approval()
+        self.visit("support1", f"/transactions?number={txn}&txn={txn}")
+
+        page.click("Refund onto the card")
+        page.choose("Refund by", "articles")
+        page.type("tea × 2 · ¥50.00", "1")
+        page.look("refund-articles", phone=True)
+        page.submit("cold tea")
+
+        self.visit("approver1", "/approvals")
+        page.see("tea × 1", ".decision")
+        page.see("¥25.00", ".decision")
+        proposal = page.js("return document.querySelector('.decision').dataset.proposal")
+        self.assertNotIn("why", self.ask("approver1", f"POST proposals/{proposal}/approve", {})[1]["outcome"])
+
     def test_the_search_finds_a_store(self):
         self.visit("finance1", "/approvals")
 

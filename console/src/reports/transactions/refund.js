@@ -1,17 +1,50 @@
 // The button and the dialog by which support refunds a sale onto its card, or to its payer.
 import { ElButton, html } from '../../libraries.js'
-import { t } from '../../language.js'
+import { nameIn, t } from '../../language.js'
 import { get, post } from '../../api.js'
 import { money } from '../../format.js'
+import { pieces } from '../../numbers.js'
 import { readAmount } from '../../parts/amounts.js'
 import { mistake, openForm } from '../../parts/form.js'
 import { notifyError } from '../../parts/notify.js'
 import { notifyProposed, whenDone } from '../../parts/proposal.js'
 import { may } from '../../session.js'
 
+const field = line => `line-${line.line}`
+
+const lineField = line => ({
+  name: field(line),
+  label: () => `${nameIn(line, 'sku')} × ${pieces(line.qty, line.qty_unit)} · ${money(line.net)}`,
+  value: '0',
+  isShown: values => values.by === 'lines',
+})
+
+/* The user refunds an amount, or chooses how much of each line that is left. */
+const choiceFields = lines => [
+  {
+    name: 'by',
+    label: () => t('退款方式', 'Refund by'),
+    options: [
+      ['amount', () => t('按金额', 'amount')],
+      ['lines', () => t('按商品', 'articles')],
+    ],
+    hint: ({ by }) =>
+      by === 'lines' &&
+      t('请填写各商品的退款数量。商品不退回库存。', 'Enter the quantity to refund of each. No goods return to stock.'),
+  },
+  ...lines.map(lineField),
+]
+
+function chosenLines(lines, values) {
+  const chosen = lines.map(line => ({ line: line.line, qty: Math.round(Number(values[field(line)]) * 1000) }))
+  if (!chosen.every(({ qty }, i) => qty >= 0 && qty <= lines[i].qty) || chosen.every(({ qty }) => qty === 0))
+    throw mistake('请填写退款数量，不能超过可退数量。', 'Enter a quantity, at most what is left of its line.')
+  return chosen.filter(({ qty }) => qty > 0)
+}
+
 async function refund(txn, reload) {
   const path = `/transactions/${encodeURIComponent(txn)}/refund`
-  const { amount: due, refundable, refunded_to_payer: toPayer } = await get(path)
+  const { amount: due, refundable, refunded_to_payer: toPayer, lines } = await get(path)
   const most = () => t(`最多可退 ${money(refundable)}。`, `At most ${money(refundable)} can be refunded.`)
   const destination = () =>
     toPayer
@@ -33,9 +66,20 @@ async function refund(txn, reload) {
       ) +
       whenDone(),
     fields: [
-      { name: 'amount', label: () => t('退款金额（元）', 'Amount (yuan)'), value: (due / 100).toFixed(2), hint: most },
+      ...(lines ? choiceFields(lines) : []),
+      {
+        name: 'amount',
+        label: () => t('退款金额（元）', 'Amount (yuan)'),
+        value: (due / 100).toFixed(2),
+        hint: most,
+        isShown: values => values.by !== 'lines',
+      },
     ],
-    async submit({ amount: text, reason }) {
+    async submit({ by, amount: text, reason, ...quantities }) {
+      if (by === 'lines') {
+        notifyProposed(await post(path, { lines: chosenLines(lines, quantities), reason }).finally(reload))
+        return
+      }
       const amount = readAmount(text, 'fen')
       if (amount < 1) throw mistake('退款金额须大于 0。', 'The amount must be above 0.')
       if (amount > refundable) throw mistake(most(), most())
