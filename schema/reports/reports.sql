@@ -88,6 +88,12 @@ CREATE OR REPLACE FUNCTION trib.has_store_costs() RETURNS boolean LANGUAGE sql S
 		WHERE own.store NOT IN ('', '-') AND own.cost IS DISTINCT FROM general.cost
 	);
 
+-- Returns whether the stores may differ in their rates of VAT. As its owner, it reads trib.store without the row policy.
+CREATE OR REPLACE FUNCTION trib.has_store_vat() RETURNS boolean
+LANGUAGE sql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+	RETURN EXISTS (SELECT FROM trib.vat_rate WHERE percent > 0)
+		AND (SELECT min(entity) <> max(entity) FROM trib.store WHERE store > 0) IS TRUE;
+
 -- Returns the group of a store's day: a period's first day, counted from 1970, or a store, or a region, or else 0.
 CREATE OR REPLACE FUNCTION trib.report_key(r trib.report_request, store integer, day date)
 RETURNS integer
@@ -104,12 +110,12 @@ $$;
 -- Returns the rows of a topic that add up to the days from `from_day` to `to_day`, each with its group. It takes whole
 -- months and the chain's rows wherever the groups allow that (B171).
 CREATE OR REPLACE FUNCTION trib.report_sums(r trib.report_request, of_topic text, from_day date, to_day date)
-RETURNS TABLE (key integer, item text, n1 bigint, n2 bigint, n3 bigint, n4 bigint, n5 bigint, store integer)
+RETURNS TABLE (key integer, item text, n1 bigint, n2 bigint, n3 bigint, n4 bigint, n5 bigint, store integer, day date)
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
-	SELECT trib.report_key(r, s.store, s.day), s.item, s.n1, s.n2, s.n3, s.n4, s.n5, s.store
+	SELECT trib.report_key(r, s.store, s.day), s.item, s.n1, s.n2, s.n3, s.n4, s.n5, s.store, s.day
 	FROM unnest(CASE
 		WHEN r.is_chain AND r.grouped_by NOT IN ('store', 'region', 'cashier', 'staff')
-			AND (of_topic <> 'sku' OR NOT trib.has_store_costs()) THEN '{-1}'
+			AND (of_topic <> 'sku' OR NOT (trib.has_store_costs() OR trib.has_store_vat())) THEN '{-1}'
 		ELSE r.stores
 	END) o(store)
 	LEFT JOIN trib.report_month d ON d.store = o.store,
@@ -167,15 +173,32 @@ $$;
 
 -- Returns the cost and the net sales of each group's articles that have a cost, at the catalog's present costs and
 -- categories. The topic is `sku` or `sku_carried`. The cost is not rounded. A store's own row of an article replaces
--- the general one, and an article that has left the catalog has its last cost.
+-- the general one, and an article that has left the catalog has its last cost. `vat` is the part of `net` that is VAT,
+-- by the rate of each store's entity and month. The chain's rows are read only if all stores have the same entity.
 CREATE OR REPLACE FUNCTION trib.report_costs(r trib.report_request, of_topic text)
-RETURNS TABLE (key integer, item text, cost numeric, net numeric)
+RETURNS TABLE (key integer, item text, cost numeric, net numeric, vat numeric)
 LANGUAGE sql STABLE AS $$
+	WITH rates AS (
+		SELECT entity, percent, month AS first_day,
+			lead(month, 1, 'infinity') OVER (PARTITION BY entity ORDER BY month) AS before
+		FROM trib.vat_rate
+	),
+	store_rates AS MATERIALIZED (
+		SELECT s.store, rates.*
+		FROM (
+			SELECT store, entity FROM trib.store
+			UNION ALL
+			SELECT -1, min(entity) FROM trib.store WHERE store > 0
+		) s
+		JOIN rates USING (entity)
+	)
 	SELECT x.key,
 		CASE r.grouped_by WHEN 'sku' THEN a.sku WHEN 'category' THEN coalesce(a.category, '') ELSE '' END,
 		sum(x.n5::numeric * a.cost) * 0.001,
-		sum(x.n2::numeric - x.n3 - x.n4)
+		sum(x.n2::numeric - x.n3 - x.n4),
+		coalesce(round(sum((x.n2::numeric - x.n3 - x.n4) * v.percent / (100 + v.percent))), 0)
 	FROM trib.report_sums(r, of_topic, r.from_day, r.to_day) x
+	LEFT JOIN store_rates v ON v.store = x.store AND x.day >= v.first_day AND x.day < v.before
 	LEFT JOIN (
 		SELECT s.store AS node, a.sku, a.store FROM trib.article a JOIN trib.store s ON s.code = a.store
 	) own ON own.node = x.store AND own.sku = x.item
@@ -233,7 +256,9 @@ LANGUAGE sql STABLE AS $$
 		GROUP BY 1, 2
 	),
 	margins AS (
-		SELECT key, item, jsonb_build_object('margin', net - round(cost), 'costed_net', net) AS figures
+		SELECT key, item,
+			jsonb_build_object('margin', net - vat - round(cost), 'costed_net', net - vat)
+				|| jsonb_strip_nulls(jsonb_build_object('costed_vat', nullif(vat, 0))) AS figures
 		FROM trib.report_costs(r, 'sku')
 		WHERE r.grouped_by NOT IN ('hour', 'tender', 'cashier')
 			AND (NOT r.is_previous OR r.until_minute IS NULL)

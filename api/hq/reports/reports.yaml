@@ -277,7 +277,8 @@ components:
         margin:
           type: integer
           description: '`costed_net` less the cost of these articles. Not by hour, tender or cashier.'
-        costed_net: {type: integer, description: The part of `net` whose articles have a cost in the catalog.}
+        costed_net: {type: integer, description: 'The part of `net` whose articles have a cost, without VAT.'}
+        costed_vat: {type: integer, description: 'The VAT of that part. Absent: none.'}
         average_order: {type: [integer, 'null']}
         check_ins:
           type: integer
@@ -341,7 +342,8 @@ components:
               margin:
                 type: integer
                 description: '`costed_net` less the cost of these articles. Not by hour, tender or cashier.'
-              costed_net: {type: integer, description: The part of `net` whose articles have a cost in the catalog.}
+              costed_net: {type: integer, description: 'The part of `net` whose articles have a cost, without VAT.'}
+              costed_vat: {type: integer, description: 'The VAT of that part. Absent: none.'}
               average_order: {type: [integer, 'null']}
               check_ins:
                 type: integer

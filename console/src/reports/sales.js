@@ -91,12 +91,13 @@ function Shortcuts() {
 function Margin({ of: total }) {
   const rate = percent(marginRate(total))
   const scope =
-    total.costed_net === total.net
+    total.costed_net + (total.costed_vat ?? 0) === total.net
       ? ''
       : t(`，仅含有成本的 ${money(total.costed_net)}`, ` of the ${money(total.costed_net)} with a cost`)
+  const basis = total.costed_vat ? t('（不含增值税）', ', without VAT') : ''
   const hint =
     'margin' in total
-      ? t(`毛利率 ${rate}`, rate) + scope
+      ? t(`毛利率 ${rate}`, rate) + scope + basis
       : t('商品目录中填写成本后显示', 'Needs the articles’ costs in the catalog')
   return html`<${Metric} title=${margin()} value=${money(total.margin)} hint=${hint} />`
 }

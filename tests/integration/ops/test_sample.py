@@ -22,6 +22,7 @@ from balances_reference import assert_balances
 from clock_host import HAS_FAKETIME
 from harness import BUILD, TOP, cluster, http, processes_of, scratch_dir, wait_until
 from member_page import Visitor
+from page_figures import differences, read_figures
 
 import sample
 import sample_live
@@ -248,7 +249,7 @@ class Sample(unittest.TestCase):
                          top_ups)
         self.assertEqual([principal["top_ups"], principal["top_up_refunds"]], top_ups)
         self.assertEqual(summed("sales", "tender", "received"), summed("sales", "store", "received"))
-        self.assertEqual(summed("sales", "sku", "margin"), summed("sales", "store", "margin"))
+        self.assertEqual(*(sum(summed("sales", by, "margin", "costed_vat")) for by in ("sku", "store")))
         self.assertEqual(sum(row["bonus_given"] for row in ask("reports/promotions")["campaigns"]),
                          value["bonus"]["rewards"])
         for step in ("top_ups", "spent", "top_up_refunds", "package_cancels", "closing"):
@@ -315,15 +316,8 @@ class Sample(unittest.TestCase):
         self.assertEqual({row["state"] for row in report["groups"] if row["cost_of_goods"] and row["expenses"]},
                          {"open", "closed"})
 
-    def test_the_cost_of_goods_is_that_of_the_margin(self):
-        def read():
-            result = self.get("reports/result")
-            sales = self.get(f"reports/sales?from={result['from']}-01")
-            return not result["unsummed_count"] and (result["total"], sales["total"])
-
-        result, sales = self.read_at_rest(read)
-
-        self.assertEqual(result["cost_of_goods"], sales["costed_net"] - sales["margin"])
+    def test_each_figure_is_equal_on_all_pages(self):
+        self.assertEqual(differences(self.read_at_rest(lambda: read_figures(self.get))), {})
 
     def test_the_assets_and_liabilities_equal_the_balances_of_the_vouchers(self):
         months, entities, answers = self.read_at_rest(self.read_books)
