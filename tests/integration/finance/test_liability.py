@@ -45,7 +45,8 @@ class Liability(MonthsCase):
         self.refund(self.a, top_up, card_no=charged)  # case X8: nothing is left of it
         self.call(self.a, "cards", card_no="short", account_type="short")
         self.top_up(self.a, "short", 7000)
-        self.card(self.a, 150000)  # the pool gets a third
+        self.call(self.a, "cards", card_no="anonymous")
+        self.top_up(self.a, "anonymous", 150000)  # the pool gets a third
         blocked = self.card(self.a, 3000)
         self.card(self.d, 20000)  # all but its reserve will be stranded
         offline = self.card(self.b, 9000)

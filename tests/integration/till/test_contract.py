@@ -264,7 +264,7 @@ class Calls(Case):
         self.complete("topUp")
 
     def test_quoteTopUp(self):
-        number = self.card(10000)
+        number = self.card(10000, member={"name": "Li"})
         quote = self.expect(200, None, "POST", "/v1/top-up-quotes", {"card_no": number, "paid": 700})
         self.assertEqual((quote["balance"]["principal"], quote["balance_after"]["principal"]), (10000, 10700))
         self.refused(404, "unknown_card", "/v1/top-up-quotes", {"card_no": "no-such-card"})
