@@ -67,6 +67,16 @@ CREATE TABLE trib.membership_imported (
 CREATE INDEX ON trib.membership_imported (account);
 CREATE INDEX ON trib.membership_imported (no);
 
+-- Awards that were revoked, replaced or shortened. A period that was sold with this `not_before` need not wait so long.
+CREATE TABLE trib.award_cut (
+	account uuid NOT NULL,
+	tier text NOT NULL,
+	not_before date NOT NULL,      -- the day after the award's former end
+	begins date NOT NULL,          -- the first day without it
+	given_again_at timestamptz NOT NULL DEFAULT 'infinity' -- later sales wait for a new award with the same end
+);
+CREATE INDEX ON trib.award_cut (account);
+
 -- Each decision about a pause, with the fields of the message PauseChange. No row ever changes.
 CREATE TABLE trib.pause_change (
 	no bigint PRIMARY KEY,

@@ -90,9 +90,57 @@ CREATE OR REPLACE VIEW trib.membership_end AS
 			AND u.amount < 0
 	WHERE r.amount > 0;
 
+-- The trigger `award_changed` on trib.tier_status. Records in trib.award_cut that an award ends early, also if no sale
+-- waits for it yet: an offline store may have one.
+CREATE OR REPLACE FUNCTION trib.cut_award() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+	kin uuid[] := trib.kin(trib.root(NEW.account));
+	free_from date := greatest(
+		trib.chain_today(),
+		(SELECT max(given_until) + 1 FROM trib.tier_status WHERE account = ANY (kin) AND given = OLD.given)
+	);
+BEGIN
+	UPDATE trib.award_cut
+	SET given_again_at = least(given_again_at, now())
+	WHERE account = ANY (kin) AND (tier, not_before) = (NEW.given, NEW.given_until + 1);
+
+	IF OLD.given IS NOT NULL AND free_from <= OLD.given_until THEN
+		UPDATE trib.award_cut
+		SET begins = free_from
+		WHERE account = ANY (kin) AND tier = OLD.given AND begins > free_from;
+
+		INSERT INTO trib.award_cut (account, tier, not_before, begins)
+		VALUES (NEW.account, OLD.given, OLD.given_until + 1, free_from);
+
+		PERFORM trib.notify_holders(kin[1])
+		WHERE EXISTS (SELECT FROM trib.membership WHERE account = ANY (kin) AND not_before > free_from);
+	END IF;
+	RETURN NULL;
+END
+$$;
+
+CREATE OR REPLACE TRIGGER award_changed AFTER UPDATE OF given, given_until ON trib.tier_status
+	FOR EACH ROW WHEN ((OLD.given, OLD.given_until) IS DISTINCT FROM (NEW.given, NEW.given_until))
+	EXECUTE FUNCTION trib.cut_award();
+
+-- Returns the day until which a sold period waits for an award: its `not_before`, unless that award has ended earlier.
+CREATE OR REPLACE FUNCTION trib.waits_until(of uuid, its_tier text, sold_with date, booked_at timestamptz)
+RETURNS date
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+	RETURN least(sold_with, (
+		SELECT min(c.begins)
+		FROM trib.award_cut c
+		WHERE c.account = ANY (trib.kin(trib.root(of))) AND (c.tier, c.not_before) = (its_tier, sold_with)
+			AND booked_at < c.given_again_at
+	));
+END
+$$;
+
 -- Each sold or imported period, as it began.
 CREATE OR REPLACE VIEW trib.membership_origin AS
-	SELECT account, plan, tier, store, incarnation, seq, business_day, ordinal, not_before, first_day,
+	SELECT account, plan, tier, store, incarnation, seq, business_day, ordinal,
+		trib.waits_until(account, tier, not_before, booked_at) AS not_before, first_day,
 		last_day, gives_tier, paid, rate_num, rate_den, NULL::date AS ended_on
 	FROM trib.membership
 	UNION ALL

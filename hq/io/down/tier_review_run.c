@@ -63,6 +63,20 @@ static void end_imported(Trib__V1__MembershipFacts *f, int32_t today)
 	memberships_queue(f);
 }
 
+/* Change the facts as trib.cut_award() will change the books: a period waits only for the new award. */
+static void shorten_waits(Trib__V1__MembershipFacts *f, const struct tier_award *award,
+			  int32_t today)
+{
+	for (size_t i = 0; i < f->n_sold; i++) {
+		Trib__V1__Membership *m = f->sold[i]->membership;
+		int32_t last = strcmp(m->tier, award->tier) == 0 ? award->until : today - 1;
+
+		if (m->not_before - 1 > last)
+			m->not_before = last + 1;
+	}
+	memberships_queue(f);
+}
+
 /* Decide by the history, by the best of the awards, and by the memberships, which go to `periods`. */
 static struct tier_decision decide_with_awards(const struct tier_review_run *x, int row,
 					       struct tier_history h, struct sqltext *periods)
@@ -79,6 +93,7 @@ static struct tier_decision decide_with_awards(const struct tier_review_run *x, 
 		award.until = x->award->until;
 		f.awards = &only;
 		f.n_awards = 1;
+		shorten_waits(&f, x->award, today);
 		if (x->award->ends_imported)
 			end_imported(&f, today);
 	}

@@ -216,6 +216,41 @@ class OneDay(MembershipsCase):
 
         self.assertEqual(self.in_month(self.buy(self.a, card), "2027-03"), ["2027-04-01", "2027-04-30", "2500"])
 
+    def award(self, card, *how):
+        return self.chain.tribctl("tier", "set", self.account(card), *how, *REASON)
+
+    def test_a_month_moves_forward_with_the_end_of_its_award(self):
+        card = self.new_card()
+        self.award(card, "gold", "--until", "2027-03-31")
+        self.agreed(card, self.a, tier="gold")
+        month = self.buy(self.a, card)
+        self.chain.wait_booked()
+
+        self.award(card, "gold", "--until", "2027-03-20")
+        shortened = self.agreed(card, self.a, tier="gold")["paid_until"]
+        revoked = self.award(card, "--revoke")
+
+        self.assertEqual((shortened, revoked["tier"]), ({"gold": "2027-04-19"}, "gold"))
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-04-08"})
+        self.assertEqual(self.in_month(month, "2027-03")[:2], ["2027-03-10", "2027-04-08"])
+
+    @pytest.mark.slow
+    def test_a_late_sale_does_not_wait_for_a_revoked_award_but_a_new_one_waits_for_an_equal_award(self):
+        late, again = self.new_card(), self.new_card()
+        for card in late, again:
+            self.award(card, "gold", "--until", "2027-03-31")
+            self.agreed(card, self.a, tier="gold")
+        self.award(again, "--revoke")
+        self.award(again, "gold", "--until", "2027-03-31")
+        self.chain.wait_at_rest()
+
+        with self.chain.offline(self.a):
+            self.award(late, "--revoke")
+            sales = [self.buy(self.a, card) for card in (late, again)]
+
+        self.assertEqual([self.in_month(sale, "2027-03")[0] for sale in sales], ["2027-03-10", "2027-04-01"])
+        self.agreed(late, self.a, tier="gold")
+
     def test_a_period_moves_forward_after_a_cancel_also_offline(self):
         card = self.new_card()
         year, month = self.buy(self.a, card, "gold-year"), self.buy(self.a, card)
