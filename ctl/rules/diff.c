@@ -212,13 +212,14 @@ static json_t *articles_of(const struct catalog *c)
 						 json_string(a->sku);
 		json_t *key = json_sprintf("%s\n%s", a->sku, a->stores != NULL ? a->stores : "");
 		json_t *row = xcheck(json_pack(
-			"{s:o, s:s, s:s*, s:s*, s:o*, s:s*, s:o*, s:o*, s:o*, s:o*, s:s*, s:s*}",
+			"{s:o, s:s, s:s*, s:s*, s:o*, s:s*, s:o*, s:o*, s:o*, s:o*, s:s*, s:s*, s:o*}",
 			"id", id, "name", a->name, "name_en", a->name_en, "category", a->category,
 			"price_yuan", yuan_of(a->price), "barcodes", a->barcodes, "stocked",
 			a->is_stocked ? json_true() : NULL, "points",
 			a->points > 0 ? json_integer(a->points) : NULL, "cost_yuan",
 			yuan_of(a->cost), "on_sale", a->is_on_sale ? NULL : json_false(), "unit",
-			a->unit, "option_for", a->option_for));
+			a->unit, "option_for", a->option_for, "service",
+			a->is_service ? json_true() : NULL));
 
 		(void)json_object_set_new(row, "member_price_yuan", yuan_of(a->member_price));
 		if (a->first_count != ARTICLE_NO_AMOUNT)

@@ -132,7 +132,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 			DETAIL("总部尚不支持此类流水", "HQ does not book entries of this kind yet");
 		return CODE_NO_RULE;
 	}
-	catalog_mark_stocked(t, e);
+	catalog_mark_lines(t, e);
 	if (!agent_is_from_queue(c)) /* its slip has them */
 		sold_names_add(t, &a->arena, e);
 	x = agent_append_entry(a, c, l, t, e, keeps_of(c->verb), out);

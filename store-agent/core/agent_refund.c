@@ -144,7 +144,9 @@ static enum code check_credited(const struct agent_case *x)
 		return CODE_FORBIDDEN;
 	}
 	if (c->is_manager || refund_credited(b) <= max.top_up_max)
-		return refund_credited(b) > 0 && b->is_service ? check_sellers_credit(x) : CODE_OK;
+		return refund_credited(b) > 0 && b->is_service && b->is_of_membership ?
+			       check_sellers_credit(x) :
+			       CODE_OK;
 	facts->payable = refund_credited(b);
 	facts->limits = max;
 	facts->param = "to";

@@ -53,8 +53,6 @@ static int check_lines(struct folding *f, const Trib__V1__Refund *b)
 		return from == NULL && b->n_discounts == 0 && b->points_returned == 0 ?
 			       0 :
 			       fold_refuse(f, "discounts or points come back without lines");
-	if (b->is_service && f->e->node != 0)
-		return fold_refuse(f, "the refund of a service has lines");
 	if (from != NULL && from->n_amounts != to->n_amounts)
 		return fold_refuse(f, "the receipt's lines change in number");
 	for (size_t i = 0; i < to->n_amounts; i++) {

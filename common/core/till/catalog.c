@@ -297,9 +297,9 @@ static bool is_stocked(const struct till_context *t, const char *sku)
 	return article != NULL && article->is_stocked;
 }
 
-void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e)
+void catalog_mark_lines(const struct till_context *t, Trib__V1__Entry *e)
 {
-	if (t->catalog == NULL || !t->catalog->has_stocked)
+	if (t->catalog == NULL || !(t->catalog->has_stocked || t->catalog->has_services))
 		return;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED) {
 		Trib__V1__PointsRedeemed *b = e->points_redeemed;
@@ -309,8 +309,10 @@ void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e)
 	for (size_t i = 0; e->body_case == TRIB__V1__ENTRY__BODY_SALE && i < e->sale->n_lines;
 	     i++) {
 		Trib__V1__SaleLine *l = e->sale->lines[i];
+		const struct article *article = catalog_find(t->catalog, t->store, l->sku);
 
-		l->has_is_stocked = l->is_stocked = is_stocked(t, l->sku);
+		l->has_is_stocked = l->is_stocked = article != NULL && article->is_stocked;
+		l->has_is_service = l->is_service = article != NULL && article->is_service;
 	}
 }
 

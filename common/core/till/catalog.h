@@ -33,7 +33,7 @@ struct article { /* a text that the row lacks is NULL */
 	int64_t min_stock; /* in pieces: at this level a store is running out; or ARTICLE_NO_AMOUNT */
 	int64_t member_price; /* for a rule that names the catalog as its list; or ARTICLE_NO_AMOUNT */
 	int64_t first_count; /* in thousandths: its level in an earlier system; or ARTICLE_NO_AMOUNT */
-	bool is_stocked, is_on_sale;
+	bool is_stocked, is_service, is_on_sale;
 	int line; /* in its file */
 };
 
@@ -41,7 +41,7 @@ struct catalog {
 	size_t n; /* 0: there is no file, and so the one article "item", which has no price */
 	const struct article *rows; /* in the file's order */
 	const struct article *const *by_sku; /* by strcmp(); an SKU's general row comes first */
-	bool has_stocked; /* some row is */
+	bool has_stocked, has_services; /* some row is */
 	int64_t cash_unit; /* in fen: 1, 10 or 100 */
 	int64_t free_off; /* the largest order discount that needs no right, in fen */
 	const char *footer; /* or NULL */
@@ -78,9 +78,9 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 enum code catalog_find_points(const struct till_context *t, const struct redemption_command *cmd,
 			      int64_t *ret, struct till_facts *facts);
 
-/* CT10 Mark the lines of a decided sale, or the item of a redemption, that t->catalog calls stocked. This
+/* CT10 Mark the lines of a decided sale, or the item of a redemption, that t->catalog calls stocked or a service. This
  * is for tills too. Any other entry stays as it is. */
-void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e);
+void catalog_mark_lines(const struct till_context *t, Trib__V1__Entry *e);
 
 /* Whether the store may record this. Any of its articles can be taken off sale, but only a stocked one has
  * a quantity. The refusal is CODE_NO_RULE, and sets facts->article. */

@@ -7,6 +7,7 @@
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/lots.h"
 #include "common/core/ledger/membership.h"
+#include "common/core/ledger/sold.h"
 #include "common/core/till/coupon.h"
 #include "common/core/till/refund_lines.h"
 #include "common/core/till/refund_to_card.h"
@@ -76,9 +77,15 @@ static int put_back(const struct receipt *of, const struct progress *p, int64_t 
 	return draft_give_back(d, of, today, before, after, &body->back, &body->n_back);
 }
 
-static bool is_service(const Trib__V1__Entry *sale)
+/* A refund counts for one store as a whole. So if it has both services and goods, the larger part decides. */
+static bool is_service(const Trib__V1__Entry *sale, const Trib__V1__Refund *b)
 {
-	return entry_membership(sale) != NULL || entry_package(sale) != NULL;
+	int64_t for_services = 0;
+
+	for (size_t i = 0; b->returned != NULL && i < sale->sale->n_lines; i++)
+		for_services += sale->sale->lines[i]->is_service ? returned_by(b, i).amount : 0;
+	return entry_membership(sale) != NULL || entry_package(sale) != NULL ||
+	       for_services > b->amount - for_services;
 }
 
 static Trib__V1__Refund *make_body(const struct till_context *t, const struct receipt *of,
@@ -92,7 +99,6 @@ static Trib__V1__Refund *make_body(const struct till_context *t, const struct re
 	body->of_incarnation = of->entry->incarnation;
 	body->of_seq = of->entry->seq;
 	body->has_of_node = of->entry->node != t->node;
-	body->has_is_service = body->is_service = body->has_of_node && is_service(of->entry);
 	body->of_node = body->has_of_node ? of->entry->node : 0;
 	body->has_is_of_membership = body->is_of_membership = of->entry->sale->membership != NULL;
 	if (cmd->is_by_merchant) {
@@ -217,6 +223,8 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	if (is_refusing && facts.need.amount > 0)
 		return CODE_POINTS_SHORT;
 
+	e.refund->has_is_service = e.refund->is_service = e.refund->has_of_node &&
+							  is_service(of->entry, e.refund);
 	p = (struct progress){ of->refunded, of->refunded + e.refund->amount };
 	if (draft_init(&d, a, of->entry->n_effects + (size_t)acc->n_slices + 1) < 0 ||
 	    pay_out(of, t->business_day, &p, a, e.refund, &others) < 0 ||

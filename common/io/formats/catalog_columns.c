@@ -207,6 +207,7 @@ static const struct catalog_column columns[] = {
 	{ "points", "Points", "兑换积分", "", rewrite_points },
 	{ "stores", "Only in stores", "仅限门店", "", NULL },
 	{ "stocked", "Stocked", "管理库存", "是否管理库存|库存管理|trackstock", rewrite_flag },
+	{ "service", "Is a service", "是否服务项目", "是否服务", rewrite_flag },
 	{ "first_count", "First count", "期初库存",
 	  "库存量|库存|库存数量|当前库存|现有库存|实际库存|初始库存|总库存|currentquantity|instock|stock",
 	  rewrite_count },

@@ -37,6 +37,7 @@ enum column {
 	COLUMN_OPTION_FOR,
 	COLUMN_MEMBER_PRICE,
 	COLUMN_FIRST_COUNT,
+	COLUMN_SERVICE,
 	N_COLUMNS
 };
 
@@ -57,7 +58,8 @@ static const char *const headings[N_COLUMNS] = { "sku",
 						 "unit",
 						 "option_for",
 						 "member_price_yuan",
-						 "first_count" };
+						 "first_count",
+						 "service" };
 
 struct reader {
 	struct catalog_owned *o;
@@ -419,6 +421,8 @@ static void read_row(struct reader *r)
 	a->first_count = read_quantity(r, COLUMN_FIRST_COUNT);
 	a->is_stocked = read_yes(r, COLUMN_STOCKED, false);
 	r->o->catalog.has_stocked |= a->is_stocked;
+	a->is_service = read_yes(r, COLUMN_SERVICE, false) && !a->is_stocked;
+	r->o->catalog.has_services |= a->is_service;
 	a->is_on_sale = read_yes(r, COLUMN_ON_SALE, true);
 	a->stores = read_codes(r, COLUMN_STORES, note_sku);
 	if (a->stores == NULL)

@@ -18,6 +18,7 @@ export const columns = () => ({
   cost_yuan: t('成本（元）', 'Cost (yuan)'),
   stores: t('仅限门店', 'Only in stores'),
   option_for: t('做法适用类别', 'Option for'),
+  service: t('是否服务项目', 'Is a service'),
   stocked: t('管理库存', 'Stocked'),
   min_stock: t('最低库存', 'Minimum stock'),
   first_count: t('期初库存', 'First count'),
@@ -25,7 +26,7 @@ export const columns = () => ({
 })
 
 /* The columns that say yes or no, and what an empty cell means. */
-export const FLAGS = { stocked: false, on_sale: true }
+export const FLAGS = { service: false, stocked: false, on_sale: true }
 export const isYes = (key, cell) => (cell.trim() === '' ? FLAGS[key] : /^(yes|y|是|1|true)$/i.test(cell.trim()))
 
 /* The name of a rule file's catalog, or undefined. */

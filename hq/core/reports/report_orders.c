@@ -313,7 +313,8 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 		struct line_back back = returned_by(b, i);
 		int64_t pieces = least(back.qty_milli, l->qty_milli);
 		int64_t its_off = mul_div_down(l->amount - sold_net(l), pieces, l->qty_milli);
-		bool is_lost = b->is_not_restocked; /* so its cost stays */
+		/* Nothing comes back then, so the cost stays. */
+		bool is_lost = b->is_not_restocked || (l->is_service && !a->is_cancel);
 
 		if (i + 1 == sale->n_lines)
 			its_off = off;

@@ -543,14 +543,15 @@ FROM (
 WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
 
 -- name: service(stores, incarnations, seqs)
--- Fails if a refund reverses another store's revenue, unless that sale (36) has a membership (20), or an effect (15)
--- whose unit (2) is value (1) and whose terms (5) have an item (9).
+-- Fails if a refund reverses another store's revenue, unless that sale (36) has a membership (20), a line (3)
+-- with is_service (48), or an effect (15) whose unit (2) is value (1) and whose terms (5) have an item (9).
 SELECT trib.refuse('it refunds goods at the cost of the store that sold them')
 FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[]) AS d(store, incarnation, seq)
 WHERE NOT EXISTS (
 	SELECT
 	FROM trib.entry_at(d.store::int4, d.incarnation::int4, d.seq) j
 	WHERE trib.field_of(trib.field_of(j.bytes, 36), 20) IS NOT NULL
+		OR EXISTS (SELECT FROM trib.fields_of(trib.field_of(j.bytes, 36), 3) l WHERE trib.int_of(l, 48) <> 0)
 		OR j.kind = trib.kind_no('sale') AND EXISTS (
 			SELECT
 			FROM trib.fields_of(j.bytes, 15) x

@@ -13,14 +13,15 @@ from test_packages import RULES
 from test_support_refunds import PLAN, RefundCase, cash
 from tier_rules import publish
 
-CATALOG = """sku,name,category,price_yuan,cost_yuan,stocked
-CAKE,蛋糕,food,113,50,yes
-TEA,茶,food,22.60,5,
+CATALOG = """sku,name,category,price_yuan,cost_yuan,stocked,service
+CAKE,蛋糕,food,113,50,yes,
+TEA,茶,food,22.60,5,,
+CUT,剪发,hair,56.50,10,,yes
 """
 
 
 def line(sku, pieces=1):
-    return {"sku": sku, "qty": 1000 * pieces, "amount": pieces * {"CAKE": 11300, "TEA": 2260}[sku]}
+    return {"sku": sku, "qty": 1000 * pieces, "amount": pieces * {"CAKE": 11300, "TEA": 2260, "CUT": 5650}[sku]}
 
 
 class Pages(RefundCase):
@@ -96,6 +97,25 @@ class Pages(RefundCase):
         self.refund(self.b, sales[2])
 
         self.assertEqual(self.change_since(before), [4520, 2260, 4520, 2260, -1000, -1000])
+
+    def revenue(self):
+        self.chain.wait_booked()
+        return [int(self.chain.sql("SELECT coalesce(sum(credit - debit), 0) FROM book.trial_balance"
+                                   f" WHERE ledger_account = 'revenue({code})'")[0][0]) for code in ("0101", "0102")]
+
+    def test_a_haircut_that_is_refunded_elsewhere_lowers_the_seller_s_revenue(self):
+        before, revenue, debts = self.totals(), self.revenue(), self.debts()
+        sale = self.sell_lines(line("CUT", 2), line("TEA"))
+
+        undone = self.refund(self.b, sale, lines=[{"line": 1, "qty": 1000}])
+        self.call(self.b, f"orders/{undone['order_no']}/cancel", 200, verb="refund")
+        self.refund(self.b, sale, lines=[{"line": 1, "qty": 1000}])
+        self.refund(self.b, sale, lines=[{"line": 1, "qty": 1000}], to="stored_value")
+        self.refund(self.b, sale)
+
+        self.assertEqual([now - then for now, then in zip(self.revenue(), revenue)], [2260, -2260])
+        self.assertEqual(self.debts_since(debts), {("0101", "0102"): 11300})
+        self.assertEqual(self.change_since(before), [11300, 2260, 0, 13560, -2000, -2000])
 
     @pytest.mark.slow
     def test_services_count_for_the_seller_and_cancellations_are_no_refunds(self):
