@@ -14,6 +14,7 @@ CREATE TABLE trib.member_change (
 	phone bytea,                   -- these three are hashes of "" where the change clears the field
 	last4 bytea,
 	birthday bytea,
+	has_number boolean NOT NULL DEFAULT false, -- `phone` is not the hash of ""
 	moved_from uuid[]              -- the accounts that have had it before merges; their homes keep a copy
 );
 CREATE INDEX ON trib.member_change (account);

@@ -166,7 +166,8 @@ BEGIN
 			(SELECT is_home_chosen FROM trib.account a WHERE a.account = x.account) AS is_home_chosen,
 			(SELECT nullif(s.account, s.card) FROM trib.card_state s WHERE s.card = x.account) AS linked_to
 		FROM jsonb_to_recordset(changes) AS x(
-			account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea
+			account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea,
+			has_number boolean
 		)
 	LOOP
 		CONTINUE WHEN c.home IS NULL;
@@ -229,7 +230,7 @@ BEGIN
 			INSERT INTO trib.phone_change (account) VALUES (c.remaining);
 		END IF;
 		INSERT INTO trib.member_change (
-			account, entered_for, priority, source, at, sealed, phone, last4, birthday
+			account, entered_for, priority, source, at, sealed, phone, last4, birthday, has_number
 		)
 		VALUES (
 			c.remaining, c.account,
@@ -246,10 +247,14 @@ BEGIN
 				WHEN -1 THEN '-infinity'
 				ELSE to_timestamp(least(greatest(c.at_ms, 0) / 1000.0, extract(epoch FROM now())))
 			END,
-			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account)
+			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account),
+			c.has_number IS TRUE
 		);
 		IF latest IS NOT NULL THEN
 			PERFORM trib.drop_older_hashes(c.remaining);
+		END IF;
+		IF c.has_number THEN
+			PERFORM trib.notify_same_phone(c.remaining);
 		END IF;
 		INSERT INTO trib.member_due (store)
 		SELECT h.store

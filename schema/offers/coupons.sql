@@ -5,11 +5,10 @@
 --
 --   trib.coupon_cases() ──> trib-hq decides ──> trib.issue_coupons()      ingest ──> trib.note_coupon_uses()
 
--- Returns the hash of the phone number of a remaining account, or null. `no_phone` is the hash of a cleared number,
--- which only trib-hq can compute.
-CREATE OR REPLACE FUNCTION trib.phone_of(of uuid, no_phone bytea) RETURNS bytea LANGUAGE plpgsql STABLE STRICT AS $$
+-- Returns the hash of the phone number of a remaining account, or null.
+CREATE OR REPLACE FUNCTION trib.phone_of(of uuid) RETURNS bytea LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
-	RETURN (SELECT phone FROM trib.member_change WHERE account = of AND phone <> no_phone LIMIT 1);
+	RETURN (SELECT phone FROM trib.member_change WHERE account = of AND phone IS NOT NULL AND has_number LIMIT 1);
 END
 $$;
 
@@ -26,6 +25,63 @@ BEGIN
 			UNION
 			(SELECT account FROM trib.member_change WHERE phone = its_phone ORDER BY at LIMIT 100)
 		) a(account)
+	);
+END
+$$;
+
+-- Returns whether a remaining account has a phone number that another account has too. Few have, and this is quick.
+CREATE OR REPLACE FUNCTION trib.shares_phone(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	its_phone bytea := trib.phone_of(of);
+BEGIN
+	RETURN EXISTS (SELECT FROM trib.member_change WHERE phone = its_phone AND account <> of);
+END
+$$;
+
+-- Returns whether the account shares its phone number, and an account with that number has bought. None of them has a
+-- first purchase then (IC21).
+CREATE OR REPLACE FUNCTION trib.has_phone_bought(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	IF NOT trib.shares_phone(of) THEN
+		RETURN false;
+	END IF;
+	RETURN EXISTS (
+		SELECT
+		FROM unnest(trib.accounts_of_member(of, trib.phone_of(of))) m(id), LATERAL (
+			SELECT FROM trib.account WHERE account = m.id AND is_taken_over
+			UNION ALL
+			SELECT FROM trib.archived_account WHERE account = m.id AND has_sale
+			UNION ALL
+			SELECT FROM trib.account_entry e WHERE e.of = m.id AND e.kind = trib.kind_no('sale')
+			OFFSET 0 -- keeps the lookups by index
+		) bought
+	);
+END
+$$;
+
+-- If the account's phone number has bought, notifies the stores of each account with that number that may still have a
+-- first purchase.
+CREATE OR REPLACE FUNCTION trib.notify_same_phone(of uuid) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	IF trib.has_phone_bought(of) THEN
+		PERFORM trib.notify_holders(a.account)
+		FROM trib.account a
+		WHERE a.account = ANY (trib.accounts_of_member(of, trib.phone_of(of))) AND a.is_taken_over IS NOT TRUE
+			AND NOT EXISTS (SELECT FROM trib.tier_status s WHERE s.account = a.account AND s.has_bought);
+	END IF;
+END
+$$;
+
+-- Returns whether an older account with the same phone number has a birthday. Only the oldest one's counts (IC21).
+CREATE OR REPLACE FUNCTION trib.is_second_birthday(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+	RETURN trib.shares_phone(of) AND of <> (
+		SELECT a.account
+		FROM trib.account a
+		WHERE a.account = ANY (trib.accounts_of_member(of, trib.phone_of(of))) AND a.status <> 'closed'
+			AND EXISTS (SELECT FROM trib.member_change WHERE account = a.account AND birthday IS NOT NULL)
+		ORDER BY a.opened_at, a.account
+		LIMIT 1
 	);
 END
 $$;
@@ -59,7 +115,7 @@ DECLARE
 	since date := date '1970-01-01' + (page->>'since')::integer;
 	is_claim boolean := page->>'is_claim';
 	issued bigint := (SELECT n.issued FROM trib.coupon_count n WHERE n.rule = of_rule);
-	no_phone bytea := CASE WHEN since IS NOT NULL OR page ? 'campaign' THEN (page->>'no_phone')::bytea END;
+	is_by_phone boolean := since IS NOT NULL OR page ? 'campaign';
 	room bigint;
 BEGIN
 	IF page->>'quota_of' IS NOT NULL THEN
@@ -90,7 +146,7 @@ BEGIN
 	LEFT JOIN LATERAL (
 		SELECT x.account FROM trib.account x WHERE x.account = r.root AND x.is_sent_back IS NOT TRUE OFFSET 0
 	) a ON true
-	CROSS JOIN LATERAL (SELECT trib.phone_of(a.account, no_phone) AS phone OFFSET 0) p
+	CROSS JOIN LATERAL (SELECT CASE WHEN is_by_phone THEN trib.phone_of(a.account) END AS phone OFFSET 0) p
 	LEFT JOIN LATERAL (
 		SELECT * FROM (SELECT * FROM trib.coupon c WHERE c.key = q.key OFFSET 0) c ORDER BY c.lot LIMIT 1
 	) k ON true

@@ -15,13 +15,12 @@ LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mo
 DECLARE
 	of_campaign text := page->>'campaign';
 	given bigint := (SELECT n.given FROM trib.reward_count n WHERE n.campaign = of_campaign);
-	no_phone bytea := page->>'no_phone';
 BEGIN
 	RETURN QUERY
 	SELECT a.account, trib.status_of(a.account) <> 'active', given,
 		(
 			SELECT max(w.given_on) - date '1970-01-01'
-			FROM unnest(trib.accounts_of_member(a.account, trib.phone_of(a.account, no_phone))) m(id)
+			FROM unnest(trib.accounts_of_member(a.account, trib.phone_of(a.account))) m(id)
 			CROSS JOIN LATERAL (
 				SELECT * FROM trib.reward w WHERE w.account = m.id AND w.campaign = of_campaign OFFSET 0
 			) w

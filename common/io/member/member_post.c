@@ -76,11 +76,11 @@ void *member_post_open(const struct member_post_keys *k, const ProtobufCMessageD
 	return m;
 }
 
-void member_post_birthday(const uint8_t *account, int32_t day, uint8_t *ret)
+void member_post_birthday(const uint8_t *account, int32_t day, bool is_second, uint8_t *ret)
 {
 	char text[16];
 
-	snprintf(text, sizeof(text), "%d", day);
+	snprintf(text, sizeof(text), "%d%s", day, is_second ? "+" : "");
 	crypto_generichash(ret, ACCOUNT_ID_BYTES, (const uint8_t *)text, strlen(text), account,
 			   ACCOUNT_ID_BYTES);
 }

@@ -8,6 +8,7 @@
 #define TRIB_IO_MEMBER_POST_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 #include "common/io/keys.h"
 #include "member.pb-c.h"
@@ -38,8 +39,9 @@ void *member_post_open(const struct member_post_keys *k, const ProtobufCMessageD
 		       ProtobufCBinaryData sealed);
 
 /* Compute the hash that stands for an account in the list of a day's birthdays. It has as many
- * bytes as an account id. Only a host that knows the account can recognise it there. ret may be
- * account. */
-void member_post_birthday(const uint8_t *account, int32_t day, uint8_t *ret);
+ * bytes as an account id. Only a host that knows the account can recognise it there. With
+ * `is_second`, the hash says that the birthday does not count, because an older account with the same
+ * phone number has one. ret may be account. */
+void member_post_birthday(const uint8_t *account, int32_t day, bool is_second, uint8_t *ret);
 
 #endif

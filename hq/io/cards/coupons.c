@@ -177,7 +177,6 @@ json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 {
 	const struct rule_issue *issue = coupon_rule(coupons_book(h), p->rule);
 	json_t *items = json_array(), *page;
-	char no_phone[MEMBER_HASH_TEXT_BYTES];
 
 	p->has_issue = issue != NULL;
 	p->issue = issue != NULL ? *issue : (struct rule_issue){ 0 };
@@ -189,8 +188,6 @@ json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 			 p->claim != NULL, "is_card",
 			 p->claim != NULL && p->claim->card_ask->has_card_sealed, "quota_of",
 			 p->may_exceed != NULL ? p->by : NULL);
-	member_vault_hash(h, "", no_phone);
-	sqljson_set(page, json_pack("{s:s}", "no_phone", no_phone));
 	if (p->issue.per_member > 0)
 		sqljson_set(page, json_pack("{s:i}", "since",
 					    budget_first_day(p->issue.every, day_of(p))));

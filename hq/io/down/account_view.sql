@@ -170,7 +170,7 @@ OR v.needs_lots AND (
 ) > 4096
 
 -- fragment: ELSE_HAS_SALE
--- Only the journal shows that there was no sale.
+-- Only the journal shows that there was no sale. One to the same phone number counts too.
 ELSE EXISTS (
 	SELECT
 	FROM unnest(kin.accounts) k(account), LATERAL (
@@ -179,7 +179,7 @@ ELSE EXISTS (
 		SELECT FROM trib.account_entry WHERE of = k.account AND kind = trib.kind_no('sale')
 		OFFSET 0
 	) j
-)
+) OR trib.has_phone_bought(a.account)
 
 -- fragment: KIN_HAS(flag)
 -- The account, or one that was merged with it, has this flag.

@@ -313,6 +313,9 @@ static int fill(void *ctx, struct down_op *op)
 	struct sqltext columns[N_COLUMNS] = { 0 }, periods = { 0 };
 	struct book_statement put = { .sql = put_sql, .n_params = N_COLUMNS };
 	struct book_statement notify = { .sql = notify_sql, .n_params = 2, .want_rows = -1 };
+	struct book_statement same_phone = { .sql = notify_same_phone_sql,
+					     .n_params = 1,
+					     .want_rows = -1 };
 	struct own_entries own;
 
 	own_entries_init(&own, x->h);
@@ -330,7 +333,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_array_end(&columns[i]);
 		put.values[i] = columns[i].data;
 	}
-	notify.values[0] = columns[PUT_ACCOUNT].data;
+	notify.values[0] = same_phone.values[0] = columns[PUT_ACCOUNT].data;
 	notify.values[1] = tier_review_wants_purchases(x->h) ? "true" : "false";
 	if (x->award == NULL)
 		down_op_keep_plans(op);
@@ -338,6 +341,8 @@ static int fill(void *ctx, struct down_op *op)
 	down_op_statement(op, &put);
 	state_periods(&periods, op);
 	down_op_statement(op, &notify);
+	if (x->award == NULL && tier_review_wants_purchases(x->h))
+		down_op_statement(op, &same_phone);
 	if (x->award != NULL)
 		state_award(x->award, columns[PUT_ACCOUNT].data, op);
 	if (x->award != NULL && x->award->ends_imported)

@@ -46,7 +46,8 @@ WITH d AS (
 	INSERT INTO trib.tier_status AS s (
 		account, earned_tier, paid_tiers, tier_no, tier_until, has_bought, holds_from, holds_to
 	)
-	SELECT account, earned_tier, paid_tiers, tier_no, date '1970-01-01' + nullif(until, 2147483647), has_bought,
+	SELECT account, earned_tier, paid_tiers, tier_no, date '1970-01-01' + nullif(until, 2147483647),
+		has_bought OR trib.has_phone_bought(account),
 		(date '1970-01-01' + nullif(from_day, -2147483648))::timestamp AT TIME ZONE time_zone,
 		(date '1970-01-02' + nullif(to_day, 2147483647))::timestamp AT TIME ZONE time_zone -- that day's end
 	FROM d
@@ -144,6 +145,12 @@ INSERT INTO trib.facts_due AS f
 SELECT *
 FROM k
 ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1
+
+-- name: notify_same_phone(accounts)
+-- A purchase also ends the first purchase of the other accounts with that phone number.
+SELECT trib.notify_same_phone(account)
+FROM trib.tier_status
+WHERE account = ANY (@accounts::uuid[]) AND has_bought
 
 -- name: give(accounts, tier, until_day, reason)
 -- Records a tier that a user gives by hand. If an export has named the card, no later export replaces this award.

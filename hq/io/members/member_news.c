@@ -1,6 +1,7 @@
 #include "hq/io/members/member_news.h"
 
 #include "hq/io/down/down.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/streams.h"
 #include "hq/io/members/member_news.sql.h"
 
@@ -89,4 +90,6 @@ static void run(void *ctx)
 void member_news_send(struct hqd *h)
 {
 	worker_wake(&worker, &h->workers, GATHER_S);
+	if (tier_review_wants_purchases(h)) /* see trib.notify_same_phone() */
+		facts_send_due(h);
 }

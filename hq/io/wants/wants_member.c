@@ -312,7 +312,8 @@ static void on_page(void *ctx, int err, const PGresult *rows, const char *messag
 	if (!q->ask->has_birthdays_on && !pg_null(rows, 0, RECORDS_NOTICE))
 		q->answer.privacy_notice = PQgetvalue(q->rows, 0, RECORDS_NOTICE);
 	for (size_t i = 0; i < q->n && q->ask->has_birthdays_on; i++)
-		member_post_birthday(q->accounts[i], q->ask->birthdays_on, q->accounts[i]);
+		member_post_birthday(q->accounts[i], q->ask->birthdays_on,
+				     pg_bool(rows, (int)i, BIRTHDAYS_IS_SECOND), q->accounts[i]);
 	if (q->ask->has_birthdays_on)
 		answer_accounts(q);
 	else

@@ -41,5 +41,7 @@ END
 FROM ({PAGE(AT_HOME)}) page
 
 -- name: birthdays(after_no, day_hash, leap_day_hash)
+-- columns: account, changes, last_no, has_more, is_second
 -- The members who were born on a day. @leap_day_hash is null except on the last day of February.
-{PAGE(WITH_BIRTHDAY)}
+SELECT page.*, trib.is_second_birthday(page.account)
+FROM ({PAGE(WITH_BIRTHDAY)}) page

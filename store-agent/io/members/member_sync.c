@@ -31,6 +31,13 @@ static int fetch_anew(struct store *s)
 	return r == 0 ? journal_put_int(s->journal, IS_BEHIND, 1) : r;
 }
 
+static void ask_again_for_birthdays(struct store *s)
+{
+	s->members->sync.errands[MEMBER_BIRTHDAYS].is_overtaken = true;
+	s->members->sync.birthdays.again_ms = 0;
+	member_sync_wake(s, MEMBER_BIRTHDAYS);
+}
+
 /* ---- SEND ---- */
 
 static bool ask_to_keep(struct store *s, Trib__V1__MemberAsk *ask)
@@ -59,6 +66,8 @@ static int on_kept(struct store *s, const Trib__V1__MemberAnswer *a)
 
 	for (size_t i = 0; i < a->n_accounts && r == 0; i++)
 		r = journal_change_is_sent(s->journal, a->accounts[i].data);
+	if (r == 0) /* a new member's birthday may be a second one */
+		ask_again_for_birthdays(s);
 	return r;
 }
 
@@ -245,8 +254,7 @@ static int on_news(struct store *s, const Trib__V1__MemberNews *news)
 			       journal_put_int(s->journal, IS_IN_WAL, 1);
 	s->members->sync.errands[MEMBER_FETCH].is_overtaken = true;
 	member_sync_wake(s, MEMBER_FETCH);
-	s->members->sync.errands[MEMBER_BIRTHDAYS].is_overtaken = true;
-	s->members->sync.birthdays.again_ms = 0;
+	ask_again_for_birthdays(s);
 	if (news->forgotten.len == ACCOUNT_ID_BYTES &&
 	    (journal_forget_member(s->journal, news->forgotten.data) < 0 ||
 	     found_members_forget(s, news->forgotten.data) < 0 ||

@@ -117,31 +117,36 @@ json_t *members_read_notice(struct store *s)
 
 /* ---- birthdays ---- */
 
-static void load_todays(const struct member_birthdays *b, struct account *a)
+/* Where HQ's list of today's birthdays names the account last, counted from 1; 0: nowhere. */
+static size_t find_todays(const struct member_birthdays *b, const struct account *a, bool is_second)
 {
-	time_t midnight = (time_t)b->day * 86400;
 	uint8_t name[ACCOUNT_ID_BYTES];
-	struct tm day;
+	size_t i = b->n;
 
-	member_post_birthday(a->id, b->day, name);
-	for (size_t i = 0; i < b->n; i++) {
-		if (memcmp(b->accounts[i], name, ACCOUNT_ID_BYTES) != 0 ||
-		    gmtime_r(&midnight, &day) == NULL)
-			continue;
-		a->birth_month = (uint8_t)(day.tm_mon + 1);
-		a->birth_day = (uint8_t)day.tm_mday;
-	}
+	if (i > 0)
+		member_post_birthday(a->id, b->day, is_second, name);
+	while (i > 0 && memcmp(b->accounts[i - 1], name, ACCOUNT_ID_BYTES) != 0)
+		i--;
+	return i;
 }
 
 void members_load_birthday(struct store *s, struct account *a)
 {
+	const struct member_birthdays *b = &s->members->sync.birthdays;
+	time_t midnight = (time_t)b->day * 86400;
+	size_t listed = find_todays(b, a, false);
 	struct member m;
+	struct tm day;
 
+	if (find_todays(b, a, true) > listed)
+		return;
 	if (members_read(s, a->id, &m) && strlen(m.birthday) == MEMBER_BIRTHDAY_BYTES) {
 		a->birth_month = (uint8_t)atoi(m.birthday + strlen("yyyy-"));
 		a->birth_day = (uint8_t)atoi(m.birthday + strlen("yyyy-mm-"));
-	} else { /* another store has the record */
-		load_todays(&s->members->sync.birthdays, a);
+	} else if (listed > 0 &&
+		   gmtime_r(&midnight, &day) != NULL) { /* another store has the record */
+		a->birth_month = (uint8_t)(day.tm_mon + 1);
+		a->birth_day = (uint8_t)day.tm_mday;
 	}
 	sodium_memzero(&m, sizeof(m));
 }

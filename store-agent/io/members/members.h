@@ -41,7 +41,8 @@ bool members_read(struct store *s, const uint8_t *id, struct member *ret);
 /* True if the account has a member with another name, phone number or birthday than the record. */
 bool members_has_other(struct store *s, const uint8_t *id, const json_t *record);
 
-/* Fill in the birthday of the account's member, if this store has the record or if it is today. */
+/* Fill in the birthday of the account's member, if this store has the record or if it is today.
+ * It stays unknown if HQ has reported that it is a second one of its phone number. */
 void members_load_birthday(struct store *s, struct account *a);
 
 /* Store a privacy notice that HQ has sent (privacy_notice.h). ERR_FULL. */

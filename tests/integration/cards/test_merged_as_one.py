@@ -214,6 +214,40 @@ class AsOne(CardsCase):
         wait_until(lambda: {self.price(self.host, card, "cake") for card in lacking} == {9700, 10000}, 30)
         self.assertEqual({self.price(self.other, card, "cake") for card in with_own}, {10000})
 
+    def with_phone(self, host, phone, **more):
+        card = self.number()
+        account = self.call(host, "cards", card_no=card, member={"name": "周敏", "phone": phone, **more})["account"]
+        self.wait_for(host)
+        wait_until(lambda: self.at_hq("GET", f"accounts/{account}/member")["member"])
+        return card
+
+    def test_a_phone_number_has_one_first_purchase(self):
+        first, before = (self.with_phone(host, "13700000001") for host in (self.host, self.other))
+        cleared = [self.with_phone(self.host, f"1370000000{n}") for n in (2, 3)]
+        for card in cleared:
+            self.hq(f"accounts/{self.account(card)}/member", clear=["phone"])
+        self.assertEqual(self.price(self.other, before, "new"), 9500)
+
+        for card in cleared[0], first:
+            self.sell(self.host, card, 100, tenders=[{"type": "cash", "amount": 100}])
+
+        wait_until(lambda: self.price(self.other, before, "new") == 10000, 30)
+        after = self.with_phone(self.host, "13700000001")
+        wait_until(lambda: self.price(self.host, after, "new") == 10000, 30)
+        self.assertEqual([self.price(self.other, card, "new") for card in (after, cleared[1])], [10000, 9500])
+
+    def test_a_phone_number_has_one_birthday(self):
+        days = ["1992" + day(n)[4:] for n in range(2)]  # midnight may pass
+        self.with_phone(self.other, "13700000004", birthday="1992" + day(100)[4:])
+        self.with_phone(self.other, "13700000005")
+
+        seconds = [self.with_phone(self.host, "13700000004", birthday=birthday) for birthday in days]
+        first = self.with_phone(self.host, "13700000005", birthday=days[0])
+
+        wait_until(lambda: {self.price(self.host, card, "cake") for card in seconds} == {10000}, 30)
+        self.assertEqual({self.price(self.other, card, "cake") for card in seconds}, {10000})
+        self.assertTrue(self.price(self.host, first, "cake") == 9700 or day(0)[4:] != days[0][4:])
+
     def test_hq_pays_back_the_top_up_of_a_closed_store(self):
         gone, stays = self.booked_card(self.host, 100), self.booked_card(self.other, 100)
         top_up = self.top_up(self.host, gone, 5000)
