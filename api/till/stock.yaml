@@ -178,6 +178,11 @@ components:
                   In thousandths; it may be negative. Absent: the article is not stocked. Null: the host does not know
                   it yet.
               counted_at: {$ref: '#/components/schemas/Time', description: Of the last count.}
+              level_at_import:
+                type: integer
+                description: >-
+                  Of an article that was never counted: its level when its present `first_count` reached the store.
+                  That number includes these movements already. Absent: 0.
               needs_count:
                 const: true
                 description: >-

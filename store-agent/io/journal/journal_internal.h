@@ -314,6 +314,14 @@
 		     "counted_ms = coalesce(?4, counted_ms)")                                      \
 	X(STOCK_GET, "SELECT incarnation, qty, counted_ms FROM stock_level WHERE sku = ?1 "        \
 		     "ORDER BY incarnation DESC")                                                  \
+	X(FIRST_COUNT_PUT,                                                                         \
+	  "INSERT INTO first_count (sku, qty, ref, moved_before) VALUES (?1, ?2, ?3, "             \
+	  "(SELECT coalesce(sum(qty), 0) FROM stock_level WHERE sku = ?1 AND ?3 > 0)) "            \
+	  "ON CONFLICT DO UPDATE SET qty = ?2, ref = ?3, "                                         \
+	  "moved_before = excluded.moved_before WHERE qty <> ?2")                                  \
+	X(FIRST_COUNT_ADD, "UPDATE first_count SET moved_before = moved_before + ?3 "              \
+			   "WHERE sku = ?1 AND ref >= ?2")                                         \
+	X(FIRST_COUNT_GET, "SELECT moved_before FROM first_count WHERE sku = ?1")                  \
 	X(OFF_SALE_PUT, "INSERT INTO off_sale (sku, ref, is_off_sale) "                            \
 			"VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE "                               \
 			"SET ref = ?2, is_off_sale = ?3 WHERE ref < ?2")                           \

@@ -30,6 +30,7 @@ static const struct table {
 	{ "refused_sale", UNREAD(OTHER), "*", "" },
 	{ "code_use", UNREAD(OTHER), "*", "" },
 	{ "uptime", UNREAD(OTHER), "*", "" },
+	{ "first_count", UNREAD(OTHER), "sku, qty, ref, 0 AS moved_before", "" },
 	{ "account", UNREAD(MEMBERS),
 	  "account, type, tier, paid_tiers, status, 0 AS points_owed, home_store, pin_verifier, "
 	  "has_member",

@@ -120,6 +120,22 @@ static int add_movement(struct journal *j, const Trib__V1__Entry *e, const struc
 		journal_bind_int(st, 4, e->wall_ms);
 	else
 		(void)sqlite3_bind_null(st, 4);
+	if (journal_write(j, st) < 0)
+		return ERR_FULL;
+	st = journal_statement(j, JOURNAL_FIRST_COUNT_ADD);
+	journal_bind_text(st, 1, m->sku);
+	journal_bind_int(st, 2, (int64_t)history_ref(e->incarnation, e->seq));
+	journal_bind_int(st, 3, m->qty_milli);
+	return journal_write(j, st);
+}
+
+int journal_put_first_count(struct journal *j, const char *sku, int64_t qty_milli, bool is_new)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_FIRST_COUNT_PUT);
+
+	journal_bind_text(st, 1, sku);
+	journal_bind_int(st, 2, qty_milli);
+	journal_bind_int(st, 3, is_new ? (int64_t)history_ref(j->incarnation, j->end.seq) : 0);
 	return journal_write(j, st);
 }
 
@@ -214,6 +230,11 @@ struct journal_level journal_stock_level(struct journal *j, const struct journal
 		level.counted_ms = sqlite3_column_int64(st, 2);
 		counted_in = level.is_counted ? (uint32_t)sqlite3_column_int(st, 0) : 0;
 	}
+	journal_reset(st);
+	st = journal_statement(j, JOURNAL_FIRST_COUNT_GET);
+	journal_bind_text(st, 1, sku);
+	if (!level.is_counted && journal_row(j, st))
+		level.at_import_milli = sqlite3_column_int64(st, 0);
 	journal_reset(st);
 	level.is_known = sums->has_own && (sums->has_history || counted_in == j->incarnation);
 	level.needs_count = sums->unended != 0 && counted_in <= sums->unended;

@@ -28,7 +28,13 @@ struct journal_level {
 	int64_t qty_milli;
 	bool is_counted;
 	int64_t counted_ms;
+	int64_t at_import_milli; /* unless it is counted: the level when its `first_count` came */
 };
+
+/* Note an article's `first_count`, unless it has this one already; the caller commits. is_new: it has just
+ * been published, so it includes all movements until now. ERR_FULL. */
+int MUST_CHECK journal_put_first_count(struct journal *j, const char *sku, int64_t qty_milli,
+				       bool is_new);
 
 struct journal_level journal_stock_level(struct journal *j, const struct journal_stock_sums *sums,
 					 const char *sku);

@@ -504,6 +504,15 @@ CREATE TABLE stock_level (
   PRIMARY KEY (sku, incarnation)
 ) STRICT, WITHOUT ROWID;
 
+-- first_count: each article's `first_count` in the newest catalog. It came when the entry `ref` was the last one, so
+-- its export includes the movements up to there. moved_before is the sum of those that stock_level has.
+CREATE TABLE first_count (
+  sku TEXT PRIMARY KEY,
+  qty INTEGER NOT NULL,
+  ref INTEGER NOT NULL,
+  moved_before INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
 -- off_sale: the last entry that took an article off sale here, or put it on sale. ref: as in history.h, but always
 -- with its incarnation. In meta, off_sale_rev rises with each such entry.
 CREATE TABLE off_sale (

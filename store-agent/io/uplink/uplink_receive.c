@@ -2,11 +2,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/core/till/catalog.h"
 #include "common/io/fault.h"
 #include "common/io/link/watermark.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "store-agent/io/clock.h"
+#include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink_internal.h"
 
@@ -254,12 +256,29 @@ static void down_failed(struct store *s)
 	(void)store_step(s, &ev);
 }
 
+/* A host's first rules may be old, so their first counts include no movement. No order may fail with these rows. */
+static void note_first_counts(struct store *s, bool had_rules)
+{
+	const struct catalog *catalog = s->rules.versions[s->rules.n - 1].catalog;
+	const struct article *a;
+	size_t position = 0;
+
+	turn_end(s);
+	while ((a = catalog_next(catalog, s->agent->id.store, &position)) != NULL) {
+		if (a->is_stocked && a->first_count != ARTICLE_NO_AMOUNT &&
+		    journal_put_first_count(s->journal, a->sku, a->first_count, had_rules) < 0)
+			break;
+	}
+	(void)!turn_commit(s);
+}
+
 /* The orders that waited for what these messages grant are judged in the same transaction, and recalls
  * are answered in it: somewhere a till waits, so a message and its entry should cost one commit. */
 void uplink_down_persist(struct store *s, size_t skip)
 {
 	struct agent_event ev = { .kind = AGENT_EV_DOWN_WRITTEN };
 	bool has_rules = false, has_settings = false;
+	bool had_rules = s->rules.versions[s->rules.n - 1].set->version > 0;
 	struct position end;
 
 	s->uplink->n_granted = 0;
@@ -284,8 +303,10 @@ void uplink_down_persist(struct store *s, size_t skip)
 		store_load_settings(s);
 	if (has_rules || has_settings) /* the time zone decides when a set begins */
 		store_load_rules(s);
-	if (has_rules)
+	if (has_rules) {
+		note_first_counts(s, had_rules);
 		holdings_run_rules_changed(&s->holdings);
+	}
 }
 
 static void on_heartbeat(struct store *s, const Trib__V1__Heartbeat *b)

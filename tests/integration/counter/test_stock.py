@@ -123,6 +123,25 @@ class Stock(StockCase):
         self.assertTrue(self.chain.tribctl("journal", "verify", node=self.host)["ok"])
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
+    @pytest.mark.slow
+    def test_a_later_export_includes_the_sales_before_it(self):
+        def export(summed, unsummed, same):
+            self.publish("sku,name,category,price_yuan,stocked,first_count\n"
+                         f"E1,甲,ware,10,yes,{summed}\nE2,乙,ware,10,yes,{unsummed}\nE3,丙,ware,10,yes,{same}\n")
+
+        card = self.member()
+        self.addCleanup(self.publish, CATALOG)
+        export(100, 100, 100)
+        self.sell(card, E1=10, E3=10)
+        self.item("E1")
+        self.sell(card, E2=10)
+
+        export(90, 90, 100)
+        self.sell(card, E1=1, E2=1, E3=1)
+
+        self.assertEqual([(item["level"], item.get("level_at_import")) for item in map(self.item, ("E1", "E2", "E3"))],
+                         [(-11000, -10000), (-11000, -10000), (-11000, None)])
+
     def test_spoiled_goods_and_refunds_of_an_amount_stay_out_of_the_stock(self):
         sale, levels = self.sell(self.member(), ROT=5), []
         of, piece = {"of": {"txn": sale["txn"]}}, {"lines": [{"line": 1, "qty": 1000}]}
