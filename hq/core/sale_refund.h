@@ -5,8 +5,8 @@
  *   points, uses and coupons ─> as at a till          ┘
  *   a store payment ──────────> its payer, from the seller's merchant
  *
- * The store that sold loses the revenue, and gets no goods back. It has kept the other tenders' money, so it issues the new lot. The pool
- * collects no points debt, so HQ waives the points that it cannot take back. */
+ * The store that sold loses the revenue, and gets no goods back. It has kept the other tenders' money, so it
+ * issues the new lot. The pool collects no points debt, so HQ waives the points that it cannot take back. */
 #ifndef TRIB_HQ_SALE_REFUND_H
 #define TRIB_HQ_SALE_REFUND_H
 
@@ -38,7 +38,8 @@ struct sale_refund_sums {
  * that the refund may take. The entry is in arena memory, and borrows from the receipt.
  *
  * CODE_REFUND_EXCEEDS_SALE: the amount is more than is left, or no money is left. CODE_BAD_VALUE: it is a part of
- * a package's use, or the lines do not fit the sale. Any other refusal: the pool does not fit the sale. ret_sums->refundable is set in all cases. */
+ * a package's use, or the lines do not fit the sale. Any other refusal: the pool does not fit the sale.
+ * ret_sums->refundable is set in all cases. */
 enum code sale_refund_decide(const struct account *pool, const struct sale_refund *how,
 			     struct arena *a, Trib__V1__Entry *ret_entry,
 			     struct sale_refund_sums *ret_sums);

@@ -169,7 +169,7 @@ LANGUAGE sql STABLE AS $$
 		FROM trib.store s,
 			LATERAL (
 				SELECT CASE s.store
-					WHEN 0 THEN (SELECT max(trib.day_at(o, now())) FROM trib.store o WHERE o.store > 0)
+					WHEN 0 THEN (SELECT max(trib.day_at(o, now())) FROM trib.store o WHERE store > 0)
 					ELSE trib.day_at(s, now())
 				END
 			) p(today),

@@ -88,7 +88,7 @@ CREATE OR REPLACE FUNCTION trib.has_store_costs() RETURNS boolean LANGUAGE sql S
 		WHERE own.store NOT IN ('', '-') AND own.cost IS DISTINCT FROM general.cost
 	);
 
--- Returns whether the stores may differ in their rates of VAT. As its owner, it reads trib.store without the row policy.
+-- Returns whether the stores may differ in their rates of VAT. It reads trib.store as its owner, without the policy.
 CREATE OR REPLACE FUNCTION trib.has_store_vat() RETURNS boolean
 LANGUAGE sql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp
 	RETURN EXISTS (SELECT FROM trib.vat_rate WHERE percent > 0)
