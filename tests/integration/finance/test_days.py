@@ -256,8 +256,8 @@ class Days(FinanceCase):
             env={"TRIB_TOKEN": self.chain.hq()["token"]})).values()
         names = ("books", "tills", "difference", "top_ups", "sales", "refunds")
         booked, = self.chain.sql(f"SELECT {', '.join(names)} FROM book.day WHERE store = '{store_code}' AND sales > 0")
-        self.assertEqual(sheets.sums(rows),
-                         {f"{name.upper().replace('_', '-')} (YUAN)": int(fen) for name, fen in zip(names, booked)})
+        titles = ("BOOKS", "TILLS", "DIFFERENCE", "TOP-UPS", "SALES", "REFUNDED HERE")
+        self.assertEqual(sheets.sums(rows), {f"{title} (YUAN)": int(fen) for title, fen in zip(titles, booked)})
 
     def test_each_command_names_an_unknown_store(self):
         for command in (("day", "show", "8888", "today"), ("day", "explain", "8888", "today", *WHY),
