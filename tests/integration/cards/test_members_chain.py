@@ -157,7 +157,7 @@ class InTheChain(Joining, IncarnationsCase):
 
         wait_until(lambda: self.ask(self.host, "GET", f"accounts/{last}")[1].get("member"))
         for host in (self.host, self.other):
-            self.assertEqual((found(host, phone), found(host, old_phone)), ([last], []))
+            wait_until(lambda: (found(host, phone), found(host, old_phone)) == ([last], []), what="the merged record")
 
         self.member("forget", ends)
 
