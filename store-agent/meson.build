@@ -32,6 +32,7 @@ agent_core_sources = files(
   'core/history.c',
   'core/payment.c',
   'core/queue.c',
+  'core/tender_sums.c',
 )
 agent_core_lib = static_library('agentcore', agent_core_sources, dependencies: common_core)
 agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_core)

@@ -814,8 +814,21 @@ components:
       type: object
       required: [tender, sales, top_ups, refunds, net]
       properties:
-        tender: {type: string}
+        tender:
+          type: string
+          description: >-
+            `package` has the uses of packages, at list price. The `top_ups` of `stored_value` are what the balance has
+            paid for packages. A day's own `top_ups` and `refunds` leave that out, because no money has come or gone.
         sales: {type: integer, format: int64}
         top_ups: {type: integer, format: int64}
         refunds: {type: integer, format: int64}
         net: {type: integer, format: int64}
+        collected:
+          type: object
+          description: The part that store payments and refunds to payers have moved. The rest was only recorded.
+          required: [sales, top_ups, refunds, net]
+          properties:
+            sales: {type: integer, format: int64}
+            top_ups: {type: integer, format: int64}
+            refunds: {type: integer, format: int64}
+            net: {type: integer, format: int64}

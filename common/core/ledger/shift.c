@@ -13,12 +13,13 @@ bool entry_payment(const Trib__V1__Entry *e, size_t i, struct payment *ret)
 
 	if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && i == 0) {
 		*ret = (struct payment){ PAYMENT_TOP_UP, tender_parse(e->top_up->tender),
-					 e->top_up->paid };
+					 e->top_up->paid, e->top_up->payment_ref, false };
 		return true;
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && i < e->sale->n_tenders) {
 		t = e->sale->tenders[i];
-		*ret = (struct payment){ PAYMENT_SALE, tender_parse(t->type), t->amount };
+		*ret = (struct payment){ PAYMENT_SALE, tender_parse(t->type), t->amount,
+					 t->payment_ref, false };
 		return true;
 	}
 	if (refund != NULL && i < refund->n_paid_out)
@@ -27,7 +28,8 @@ bool entry_payment(const Trib__V1__Entry *e, size_t i, struct payment *ret)
 		t = top_up_refund->paid_out;
 	else
 		return false;
-	*ret = (struct payment){ PAYMENT_REFUND, tender_parse(t->type), sign * t->amount };
+	*ret = (struct payment){ PAYMENT_REFUND, tender_parse(t->type), sign * t->amount,
+				 t->payment_ref, t->is_to_payer };
 	return true;
 }
 
@@ -43,20 +45,6 @@ bool shift_add_cash(struct shift_cash *to, const Trib__V1__Entry *e)
 		to->exact[p.kind] += p.amount;
 	}
 	return has_cash;
-}
-
-void tender_sums_add(struct tender_sums *to, const Trib__V1__Entry *e)
-{
-	int64_t sign = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1, paid = 0;
-	struct payment p;
-
-	for (size_t i = 0; entry_payment(e, i, &p); i++) {
-		to->amounts[p.tender][p.kind] += p.amount;
-		paid += p.amount;
-	}
-	if (entry_refund(e) != NULL)
-		to->amounts[TENDER_KIND_STORED_VALUE][PAYMENT_REFUND] +=
-			sign * entry_refund(e)->amount - paid;
 }
 
 void shift_fold(struct shift *s, const Trib__V1__Entry *e)

@@ -27,25 +27,13 @@ struct payment {
 	enum payment_kind kind;
 	enum tender_kind tender;
 	int64_t amount; /* below 0: the entry undoes a refund, and takes its money back */
+	const char *ref; /* borrowed, or NULL */
+	bool is_to_payer;
 };
 
 /* Read the i-th amount that a store's entry receives or pays out. False: it has no more. What a refund
  * puts onto the card is not among them. fold_entry() must have accepted the entry. */
 bool entry_payment(const Trib__V1__Entry *e, size_t i, struct payment *ret);
-
-struct tender_sums {
-	int64_t amounts[TENDER_OTHER + 1][N_PAYMENT_KINDS];
-};
-
-static inline int64_t tender_sums_net(const struct tender_sums *s, size_t tender)
-{
-	const int64_t *x = s->amounts[tender];
-
-	return x[PAYMENT_SALE] + x[PAYMENT_TOP_UP] - x[PAYMENT_REFUND];
-}
-
-/* Add the entry's payments. What a refund puts onto the card counts as a refund of stored value. */
-void tender_sums_add(struct tender_sums *to, const Trib__V1__Entry *e);
 
 struct shift_cash {
 	int64_t exact[N_PAYMENT_KINDS]; /* as in the books */

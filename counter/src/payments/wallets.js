@@ -1,7 +1,7 @@
 // Knows payment codes, the wallets from which this store can collect, and the store's unused payments.
 import { call, refusal } from '../api.js'
 import { SERVING, isOffline, may } from '../session.js'
-import { shallowRef } from '../shared.js'
+import { shallowRef, t, word } from '../shared.js'
 
 /* What WeChat Pay and Alipay show on a customer's phone. Whoever has it can take the customer's money. */
 export const isPaymentCode = text => /^(1[0-5]\d{16}|(2[5-9]|30)\d{14,22})$/.test(text)
@@ -40,6 +40,11 @@ export async function readPayments() {
 
 /* The tenders that a scan can collect now. */
 export const wallets = () => (isOffline() ? [] : storePayments.value.wallets)
+
+/* Whether the store collects this tender while it is online. */
+export const isWallet = type => storePayments.value.wallets.includes(type)
+
+export const recordedName = type => word('tender', type) + t('（仅记账）', ' (recorded only)')
 
 export const canCollect = text => isPaymentCode(text) && wallets().includes(walletOf(text))
 

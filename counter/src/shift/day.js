@@ -7,9 +7,9 @@ import { Refusal, warn } from '../parts/notice.js'
 import { canPrint, printSlip } from '../print/print.js'
 import { queueInWords } from '../queued/words.js'
 import { health, readSession, session, staffName } from '../session.js'
-import { count, html, money, ref, shallowRef, t, watch, word } from '../shared.js'
+import { count, html, money, ref, shallowRef, t, watch } from '../shared.js'
 import { closeShift } from './actions.js'
-import { Slip, inYuan, slipTitle, tenderRows, whoAndWhen } from './slip.js'
+import { Slip, inYuan, namedSums, slipTitle, tenderRows, whoAndWhen } from './slip.js'
 
 const DAY_MS = 86_400_000
 const SUM_MS = 30_000
@@ -118,7 +118,7 @@ function Tables({ totals: { tenders, staff } }) {
   const [sales, topUps] = [t('消费', 'Sales'), t('充值', 'Top-ups')]
   const byTender = html`<${Table}
     heads=${[t('支付方式', 'Tender'), sales, topUps, t('退款', 'Refunds'), t('合计', 'Net')]}
-    rows=${tenders.map(one => [word('tender', one.tender), one.sales, one.top_ups, -one.refunds, one.net])}
+    rows=${namedSums(tenders).map(one => [one.name, one.sales, one.top_ups, -one.refunds, one.net])}
   />`
   const byStaff = html`<${Table}
     heads=${[t('员工业绩', 'Staff'), t('服务与商品', 'Services and goods'), topUps]}

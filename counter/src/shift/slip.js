@@ -1,6 +1,7 @@
 // A shift's slip, on the screen and on paper. The host sends the expected amount only after the count (CT16).
 import { clock } from '../api.js'
 import { unusedTitle } from '../payments/unused.js'
+import { isWallet, recordedName } from '../payments/wallets.js'
 import { printSlip } from '../print/print.js'
 import { health, staffName } from '../session.js'
 import { html, money, t, word } from '../shared.js'
@@ -47,15 +48,27 @@ const countRows = shift => [
   [t('实点现金', 'Counted'), shift.counted],
 ]
 
+/* Gives each of the host's sums its `name`. A terminal knows only what was recorded, so that has a row of its own. */
+export const namedSums = tenders =>
+  tenders.flatMap(({ tender, collected, ...all }) => {
+    if (tender === 'package') return [{ ...all, name: t('次卡扣次（原价）', 'Package uses (list price)') }]
+    if (!collected) return [{ ...all, name: isWallet(tender) ? recordedName(tender) : word('tender', tender) }]
+    const rest = Object.entries(all).map(([key, fen]) => [key, fen - collected[key]])
+    const recorded = rest.some(([, fen]) => fen !== 0)
+      ? [{ ...Object.fromEntries(rest), name: recordedName(tender) }]
+      : []
+    return [{ ...collected, name: word('tender', tender) + t('（扫码收款）', ' (scanned)') }, ...recorded]
+  })
+
 /* A terminal shows what it has taken and refunded, so a net amount has these parts below it. */
 export const tenderRows = tenders =>
-  tenders.flatMap(({ tender, sales, top_ups: topUps, refunds, net }) => {
+  namedSums(tenders).flatMap(({ name, sales, top_ups: topUps, refunds, net }) => {
     const parts = [
       [t('消费', 'Sales'), sales, 'indented'],
-      [t('充值', 'Top-ups'), topUps, 'indented'],
+      [t('充值和售次卡', 'Top-ups, packages'), topUps, 'indented'],
       [t('退款', 'Refunds'), -refunds, 'indented'],
     ]
-    return [[word('tender', tender), net], ...(topUps || refunds ? parts.filter(([, fen]) => fen !== 0) : [])]
+    return [[name, net], ...(topUps || refunds ? parts.filter(([, fen]) => fen !== 0) : [])]
   })
 
 const cashlessRows = ({ tenders = [] }) => tenderRows(tenders.filter(({ tender }) => tender !== 'cash'))

@@ -28,6 +28,7 @@ struct day_totals {
 	bool is_complete;
 	int64_t counts[N_PAYMENT_KINDS];
 	struct tender_sums tenders;
+	int64_t by_balance[N_PAYMENT_KINDS]; /* for packages; it was counted when it was topped up */
 	size_t n_staff;
 	struct staff_sums staff[STAFF_LISTED_MAX]; /* in the order in which they appeared */
 };
@@ -88,8 +89,10 @@ void day_totals_add(void *totals, const Trib__V1__Entry *e)
 {
 	struct day_totals *t = totals;
 	int64_t sign = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1;
+	const struct payment by_balance = tender_sums_by_balance(e);
 
 	tender_sums_add(&t->tenders, e);
+	t->by_balance[by_balance.kind] += by_balance.amount;
 	t->counts[PAYMENT_SALE] += e->body_case == TRIB__V1__ENTRY__BODY_SALE;
 	t->counts[PAYMENT_TOP_UP] += e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP;
 	if (entry_refund(e) != NULL || entry_refund_top_up(e) != NULL)
@@ -102,10 +105,10 @@ static void put_sums(const struct day_totals *t, struct json_writer *w)
 	int64_t received = 0;
 
 	for (size_t kind = 0; kind < N_PAYMENT_KINDS; kind++) {
-		int64_t amount = 0;
+		int64_t amount = -t->by_balance[kind];
 
-		for (size_t tender = 0; tender <= TENDER_OTHER; tender++)
-			amount += t->tenders.amounts[tender][kind];
+		for (size_t row = 0; row <= TENDER_ROW_USES; row++)
+			amount += t->tenders.amounts[row][kind];
 		writer_key(w, payment_kind_words[kind]);
 		writer_raw(w, "{");
 		writer_key_int(w, "count", t->counts[kind]);

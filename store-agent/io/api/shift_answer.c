@@ -15,21 +15,40 @@ struct writing {
 	size_t n_movements;
 };
 
+static bool has_sums(const struct tender_sums *t, size_t row)
+{
+	const int64_t *x = t->amounts[row];
+
+	return x[PAYMENT_SALE] != 0 || x[PAYMENT_TOP_UP] != 0 || x[PAYMENT_REFUND] != 0;
+}
+
+static void put_sums(const struct tender_sums *t, size_t row, struct json_writer *w)
+{
+	for (size_t kind = 0; kind < N_PAYMENT_KINDS; kind++)
+		writer_key_int(w, payment_kind_words[kind], t->amounts[row][kind]);
+	writer_key_int(w, "net", tender_sums_net(t, row));
+}
+
 void answer_put_tender_sums(const struct tender_sums *t, struct json_writer *w)
 {
 	writer_key(w, "tenders");
 	writer_raw(w, "[");
-	for (size_t tender = TENDER_KIND_STORED_VALUE; tender <= TENDER_OTHER; tender++) {
-		const int64_t *x = t->amounts[tender];
+	for (size_t row = TENDER_KIND_STORED_VALUE; row <= TENDER_ROW_USES; row++) {
+		bool is_uses = row == TENDER_ROW_USES;
 
-		if (x[PAYMENT_SALE] == 0 && x[PAYMENT_TOP_UP] == 0 && x[PAYMENT_REFUND] == 0)
+		if (!has_sums(t, row))
 			continue;
 		writer_comma(w);
 		writer_raw(w, "{");
-		writer_key_string(w, "tender", tender_name((enum tender_kind)tender));
-		for (size_t kind = 0; kind < N_PAYMENT_KINDS; kind++)
-			writer_key_int(w, payment_kind_words[kind], x[kind]);
-		writer_key_int(w, "net", tender_sums_net(t, tender));
+		writer_key_string(w, "tender",
+				  is_uses ? "package" : tender_name((enum tender_kind)row));
+		put_sums(t, row, w);
+		if (!is_uses && has_sums(t, TENDER_ROW_COLLECTED + row)) {
+			writer_key(w, "collected");
+			writer_raw(w, "{");
+			put_sums(t, TENDER_ROW_COLLECTED + row, w);
+			writer_raw(w, "}");
+		}
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]");

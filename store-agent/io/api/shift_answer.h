@@ -6,6 +6,7 @@
 #ifndef TRIB_STORE_SHIFT_ANSWER_H
 #define TRIB_STORE_SHIFT_ANSWER_H
 
+#include "store-agent/core/tender_sums.h"
 #include "store-agent/io/api/answer.h"
 
 /* The API's word for each Trib__V1__ShiftAction from 1 on, and NULL. */

@@ -158,7 +158,7 @@ int journal_add_tenders(struct journal *j, const Trib__V1__Entry *e)
 	int r = 0;
 
 	tender_sums_add(&sums, e);
-	for (int tender = 0; tender <= TENDER_OTHER; tender++) {
+	for (int tender = 0; tender < N_TENDER_ROWS; tender++) {
 		for (int kind = 0; r == 0 && kind < N_PAYMENT_KINDS; kind++) {
 			sqlite3_stmt *st;
 
@@ -185,7 +185,7 @@ void journal_shift_tenders(struct journal *j, const struct shift *s, struct tend
 	while (journal_row(j, st)) {
 		int tender = sqlite3_column_int(st, 0), kind = sqlite3_column_int(st, 1);
 
-		if (tender >= 0 && tender <= TENDER_OTHER && kind >= 0 && kind < N_PAYMENT_KINDS)
+		if (tender >= 0 && tender < N_TENDER_ROWS && kind >= 0 && kind < N_PAYMENT_KINDS)
 			ret->amounts[tender][kind] = sqlite3_column_int64(st, 2);
 	}
 }

@@ -7,6 +7,7 @@
 
 #include "common/io/pin.h"
 #include "common/io/staff.h"
+#include "store-agent/core/tender_sums.h"
 #include "store-agent/io/journal/journal.h"
 
 struct journal_staff_pin {

@@ -127,6 +127,27 @@ class Shifts(ShiftsCase):
         lane.expect("shift_required", "POST sales", {"order_no": self.number("S"), **walk_in})
 
     @pytest.mark.slow
+    def test_stored_value_is_what_the_balance_has_paid_and_uses_have_their_own_row(self):
+        card, lane = self.card(), self.lane()
+        day = f"GET days/{lane.open_shift()['business_day']}"
+        before = lane.expect(200, day)
+
+        def order(call, **body):
+            return lane.expect(201, f"POST {call}", {"order_no": self.number("N"), "card_no": card, **body})
+
+        order("top-ups", package="ten", from_balance=9007)
+        order("sales", package="ten", uses=2)
+        lane.expect(201, "POST refunds", self.refund(order("sales", package="ten", uses=1)))
+        mistake = order("top-ups", package="ten", from_balance=9000, paid=7, tender="cash")
+        lane.expect(200, f"POST orders/{mistake['order_no']}/cancel", {"verb": "top_up"})
+
+        after = lane.expect(200, day)
+        self.assertEqual([tuple(one.values()) for one in lane.shift(201, "close", 0)["tenders"]], [
+            ("stored_value", 0, 18007, 9000, 9007), ("cash", 0, 7, 7, 0), ("package", 3000, 0, 1000, 2000)])
+        self.assertEqual([after[name]["amount"] - before[name]["amount"] for name in ("sales", "top_ups", "refunds")],
+                         [3000, 7, 1007])
+
+    @pytest.mark.slow
     def test_a_full_books_check_finds_an_edited_shift(self):
         lane = self.lane()
         lane.open_shift()
