@@ -76,6 +76,7 @@ CREATE TABLE trib.stock_movement (
 	counted bigint,
 	sku text,
 	action text NOT NULL,
+	queued bigint,                 -- the part of `counted` that had left with unpaid queued orders, if any
 	PRIMARY KEY (store, sku, position)
 );
 CREATE INDEX ON trib.stock_movement (store, sku, position) WHERE action = 'count';

@@ -45,7 +45,7 @@ BEGIN
 			counted - coalesce(
 				lag(counted + since) OVER (w ORDER BY c.position), last_level - sum(since) OVER w
 			),
-			counted, sku, action
+			counted, sku, action, queued
 		)::trib.stock_movement
 		FROM located c, LATERAL (
 			SELECT coalesce(sum(m.change), 0) AS since
@@ -63,7 +63,7 @@ $$;
 CREATE OR REPLACE FUNCTION trib.add_movements(moved trib.stock_movement[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	WITH new AS (
-		INSERT INTO trib.stock_movement (store, business_day, position, at, change, counted, sku, action)
+		INSERT INTO trib.stock_movement (store, business_day, position, at, change, counted, sku, action, queued)
 		SELECT * FROM unnest(moved)
 		ON CONFLICT DO NOTHING
 		RETURNING *
@@ -118,7 +118,7 @@ DECLARE
 		SELECT (
 			store, day, n1, to_timestamp(n2 / 1000.0),
 			CASE n3 WHEN 2 THEN 0 ELSE n4 END, CASE n3 WHEN 2 THEN n4 END, substr(item, 25),
-			('{delivery,count,write_off,off_sale,on_sale,sale,redemption,return}'::text[])[n3]
+			('{delivery,count,write_off,off_sale,on_sale,sale,redemption,return}'::text[])[n3], nullif(n5, 0)
 		)::trib.stock_movement
 		FROM unnest(added)
 		WHERE topic = 'stock'
@@ -221,7 +221,8 @@ SELECT trib.publish_view('stock', 'tributary_report');
 -- The rows of book.stock_movement, with `node` as above. An article that has left the catalog has no name.
 CREATE OR REPLACE VIEW trib.named_movement AS
 	SELECT s.code AS store, (m.position >> 32)::integer AS incarnation, m.position & 4294967295 AS seq, m.at,
-		m.business_day, m.sku, a.name, a.name_en, m.action, m.change, m.counted,
+		m.business_day, m.sku, a.name, a.name_en, m.action, m.change,
+		m.counted - coalesce(m.queued, 0) AS counted,
 		round(m.change::numeric * a.cost / 1000) AS value,
 		n.operator, n.approved_by, n.reason, a.unit AS qty_unit, m.store AS node
 	FROM trib.stock_movement m

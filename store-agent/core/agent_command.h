@@ -295,6 +295,8 @@ struct agent_loaded {
 	struct store_payment *payments; /* of the order. The core uses or voids them with its entry */
 	struct queue_sums queue_sums; /* QUEUE_ROLE_OFFER */
 	struct queue_card queue_card; /* any role, and RETURN */
+	const int64_t
+		*queued_milli; /* a count of stock: for each line, what the unpaid orders have */
 	struct budget_uses budgets; /* SALE, if the rules have budgets */
 	struct shift shift; /* at a counter: the lane's last one. The core folds the entry into it */
 	struct agent_day day; /* CLOSE_DAY: its entries so far */

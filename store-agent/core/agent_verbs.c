@@ -1,5 +1,7 @@
 #include "store-agent/core/agent_verbs.h"
 
+#include "common/core/ledger/stock.h"
+#include "common/core/pricing/share.h"
 #include "common/core/till/catalog.h"
 #include "common/core/till/store_payment.h"
 #include "store-agent/core/agent_internal.h"
@@ -149,6 +151,13 @@ static enum code stock(const struct agent_case *x)
 {
 	x->e->body_case = TRIB__V1__ENTRY__BODY_STOCK;
 	x->e->stock = x->c->stock;
+	/* CT10 The goods of a queued order have left the shelf, but its sale will still lower the level. */
+	for (size_t i = 0; x->l->queued_milli != NULL && i < x->e->stock->n_lines; i++) {
+		Trib__V1__StockLine *l = x->e->stock->lines[i];
+
+		l->queued_milli = least(x->l->queued_milli[i], STOCK_QTY_MAX);
+		l->has_queued_milli = l->queued_milli > 0;
+	}
 	return catalog_check_stock(x->t, x->c->stock, x->facts);
 }
 

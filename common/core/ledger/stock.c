@@ -53,7 +53,7 @@ static bool next_line(const Trib__V1__Sale *sale, const Trib__V1__Refund *refund
 		if (qty == 0)
 			continue;
 		*ret = (struct stock_movement){ refund == NULL ? STOCK_SALE : STOCK_RETURN, l->sku,
-						sign * qty };
+						sign * qty, 0 };
 		return true;
 	}
 	return false;
@@ -66,7 +66,8 @@ static bool next_recorded(const Trib__V1__Stock *b, size_t *position, struct sto
 	if (*position == b->n_lines)
 		return false;
 	l = b->lines[(*position)++];
-	*ret = (struct stock_movement){ (enum stock_cause)b->action, l->sku, l->qty_milli };
+	*ret = (struct stock_movement){ (enum stock_cause)b->action, l->sku,
+					l->qty_milli + l->queued_milli, l->queued_milli };
 	if (ret->cause == STOCK_WRITE_OFF)
 		ret->qty_milli = -l->qty_milli;
 	return true;
@@ -99,7 +100,7 @@ bool stock_next_movement(const Trib__V1__Entry *e, const Trib__V1__Entry *sale, 
 	if (redeemed == NULL || !redeemed->is_stocked ||
 	    !text_is_valid(redeemed->item, STOCK_SKU_MAX) || (*position)++ > 0)
 		return false;
-	*ret = (struct stock_movement){ STOCK_REDEMPTION, redeemed->item, -sign * SOLD_PIECE };
+	*ret = (struct stock_movement){ STOCK_REDEMPTION, redeemed->item, -sign * SOLD_PIECE, 0 };
 	return true;
 }
 
@@ -109,6 +110,7 @@ static const char *fault(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Stock *b = e->stock;
 	int64_t qty_max = stock_has_qty((enum stock_cause)b->action) ? STOCK_QTY_MAX : 0;
+	int64_t queued_max = b->action == TRIB__V1__STOCK_ACTION__STOCK_COUNT ? STOCK_QTY_MAX : 0;
 
 	if (b->action < TRIB__V1__STOCK_ACTION__STOCK_DELIVERY ||
 	    b->action > TRIB__V1__STOCK_ACTION__STOCK_ON_SALE)
@@ -120,7 +122,8 @@ static const char *fault(const Trib__V1__Entry *e)
 		const Trib__V1__StockLine *l = b->lines[i];
 
 		if (l->sku[0] == '\0' || !text_is_valid(l->sku, STOCK_SKU_MAX) ||
-		    l->qty_milli < 0 || l->qty_milli > qty_max)
+		    l->qty_milli < 0 || l->qty_milli > qty_max || l->queued_milli < 0 ||
+		    l->queued_milli > queued_max)
 			return "a line of stock is out of bounds";
 		for (size_t k = 0; k < i; k++) {
 			if (strcmp(b->lines[k]->sku, l->sku) == 0)

@@ -4,7 +4,8 @@
  *   CT10 Level = last count + deliveries - write-offs - sold - redeemed + returned, in the order of
  *        incarnation and seq. It may be negative, and never blocks a sale. Only what its entry marks
  *        as stocked counts as sold or redeemed, and only that can return. A refund of another
- *        store's sale moves nothing in either store, and neither does one that is not restocked. */
+ *        store's sale moves nothing in either store, and neither does one that is not restocked.
+ *        A count includes the goods of unpaid queued orders, whose sales come after it. */
 #ifndef TRIB_CORE_STOCK_H
 #define TRIB_CORE_STOCK_H
 
@@ -29,6 +30,7 @@ struct stock_movement {
 	enum stock_cause cause; /* a reversal has that of the entry that it undoes */
 	const char *sku; /* borrowed from one of the entries */
 	int64_t qty_milli; /* what it adds to the level; of a count, the new level */
+	int64_t queued_milli; /* the part of a count's level that has left with queued orders */
 };
 
 /* "delivery", "write_off" and so on; static. */

@@ -233,6 +233,7 @@ static void add_stock(struct adding *a)
 		row->numbers[1] = a->e->wall_ms;
 		row->numbers[2] = m.cause;
 		row->numbers[3] += m.qty_milli;
+		row->numbers[4] = m.queued_milli;
 	}
 	if (a->e->body_case != TRIB__V1__ENTRY__BODY_STOCK)
 		return;

@@ -29,7 +29,7 @@
  *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
  *   shift_cash     opening   the cash of sales, of top-ups and of refunds (CT9)
  *   number         number    none: a transaction has this order number or payment reference
- *   stock          see below incarnation * 2^32 + seq, milliseconds, enum stock_cause, quantity
+ *   stock          see below incarnation * 2^32 + seq, milliseconds, enum stock_cause, quantity, its queued part
  *   stock_note     see below the first of these
  *
  * The item of `budget` is the incarnation in 4 digits, the rules' version in 20, and the rule. Its day

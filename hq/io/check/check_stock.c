@@ -107,8 +107,8 @@ void check_stock(struct check_run *c, const Trib__V1__Entry *e)
 		return;
 	sale = read_sale(c, e);
 	while (stock_next_movement(e, sale, &next, &m)) {
-		snprintf(text, sizeof(text), "%" PRIu64 " %s %d %" PRId64, position,
-			 stock_cause_name(m.cause), e->business_day, e->wall_ms);
+		snprintf(text, sizeof(text), "%" PRIu64 " %s %d %" PRId64 " %" PRId64, position,
+			 stock_cause_name(m.cause), e->business_day, e->wall_ms, m.queued_milli);
 		add(c, m.sku, text, -m.qty_milli, is_record ? -1 : 0);
 	}
 	trib__v1__entry__free_unpacked(sale, NULL);

@@ -14,7 +14,7 @@ FROM (
 				)
 				ELSE m.business_day
 			END - date '1970-01-01',
-			(extract(epoch FROM m.at) * 1000)::bigint
+			(extract(epoch FROM m.at) * 1000)::bigint, coalesce(m.queued, 0)
 		),
 		coalesce(m.counted, m.change), m.action NOT IN ('sale', 'redemption', 'return')
 	FROM trib.stock_movement m

@@ -325,6 +325,8 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		     entry_package(l->core.receipt) != NULL))
 			j->account.memberships = journal_read_memberships(j, j->account.id);
 	}
+	if (c->verb == AGENT_VERB_STOCK && c->stock->action == TRIB__V1__STOCK_ACTION__STOCK_COUNT)
+		journal_load_queued_goods(j, c->stock);
 	if (c->is_counter)
 		journal_last_shift(j, c->verb == AGENT_VERB_SHIFT ? c->shift.lane : c->lane,
 				   &l->core.shift);

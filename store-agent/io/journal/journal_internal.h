@@ -418,6 +418,7 @@
 	  "SELECT " JOURNAL_QUEUED_COLUMNS ", position, is_refused, why, code_sealed "             \
 	  "FROM queued_order WHERE lost_ms IS NULL AND position > ?1 "                             \
 	  "AND is_refused = ?2 ORDER BY position LIMIT 1")                                         \
+	X(QUEUED_SALES, "SELECT sale FROM queued_order WHERE lost_ms IS NULL")                     \
 	X(QUEUED_SUM, "SELECT count(*), sum(amount), sum(is_refused), "                            \
 		      "(SELECT sum(amount) FROM queued_order WHERE lost_ms > ?1) "                 \
 		      "FROM queued_order WHERE lost_ms IS NULL")                                   \
@@ -699,6 +700,9 @@ bool journal_load_queued(struct journal *j, const char *order_no, struct queued_
 
 /* Load the sums of the queue, and those of the loaded card or account. */
 void journal_load_queue(struct journal *j, const struct agent_command *c);
+
+/* Load `queued_milli` for the lines of a count. */
+void journal_load_queued_goods(struct journal *j, const Trib__V1__Stock *count);
 
 /* Take the order that the entry ends out of the queue (SF5). */
 int MUST_CHECK journal_end_queued(struct journal *j, const Trib__V1__Entry *e);

@@ -122,6 +122,42 @@ void journal_load_queue(struct journal *j, const struct agent_command *c)
 		l->queue_sums = journal_queue_sums(j, c->wall_ms);
 }
 
+json_t *journal_queued_goods(struct journal *j)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_QUEUED_SALES);
+	json_t *goods = xcheck(json_object());
+
+	while (journal_row(j, st)) {
+		Trib__V1__Sale *sale = trib__v1__sale__unpack(
+			NULL, (size_t)sqlite3_column_bytes(st, 0), sqlite3_column_blob(st, 0));
+
+		if (sale == NULL)
+			journal_die(j, "queued_read");
+		for (size_t i = 0; i < sale->n_lines; i++) {
+			const Trib__V1__SaleLine *l = sale->lines[i];
+			json_int_t before = json_integer_value(json_object_get(goods, l->sku));
+
+			(void)json_object_set_new(goods, l->sku,
+						  json_integer(before + l->qty_milli));
+		}
+		trib__v1__sale__free_unpacked(sale, NULL);
+	}
+	return goods;
+}
+
+void journal_load_queued_goods(struct journal *j, const Trib__V1__Stock *count)
+{
+	int64_t *queued = arena_alloc(&j->arena, count->n_lines * sizeof(*queued));
+	json_t *goods = journal_queued_goods(j);
+
+	if (queued == NULL)
+		journal_die(j, "queued_read");
+	for (size_t i = 0; i < count->n_lines; i++)
+		queued[i] = json_integer_value(json_object_get(goods, count->lines[i]->sku));
+	json_decref(goods);
+	j->loaded.core.queued_milli = queued;
+}
+
 /* ---- writing ---- */
 
 static int write_by_name(struct journal *j, enum journal_statement which, const char *order_no)

@@ -3,6 +3,8 @@
 #ifndef TRIB_STORE_JOURNAL_QUEUE_H
 #define TRIB_STORE_JOURNAL_QUEUE_H
 
+#include <jansson.h>
+
 #include "store-agent/io/journal/journal.h"
 
 /* Put an order at the end of the queue, and set its position. */
@@ -19,5 +21,8 @@ bool journal_read_queued(struct journal *j, const char *order_no, struct queued_
 bool journal_next_queued(struct journal *j, bool is_refused, struct queued_order *ret);
 
 struct queue_sums journal_queue_sums(struct journal *j, int64_t wall_ms);
+
+/* A new object that has, by SKU, the thousandths which have left with unpaid orders. */
+json_t *journal_queued_goods(struct journal *j);
 
 #endif

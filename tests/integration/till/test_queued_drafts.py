@@ -6,7 +6,7 @@ import wire
 from counter_case import MANAGER, WHY, CounterCase, CounterChain
 from harness import wait_until
 
-HEAD = "sku,name,category,price_yuan\nCAKE,蛋糕,cake,10.50\n"
+HEAD = "sku,name,category,price_yuan,stocked\nCAKE,蛋糕,cake,10.50\nBOX,草莓,fruit,30,yes\n"
 RULES = {"name": "queue", "account_types": [{"name": "default"}],
          "counter": {"catalog": "catalog.csv", "cash_unit": 100}}
 
@@ -36,6 +36,31 @@ class Queued(CounterCase):
         wait_until(lambda: self.chain.sql(query), 300, every=0.2)
         ((found,),) = self.chain.sql(query)
         return wire.entries().Entry.FromString(bytes.fromhex(found))
+
+    def test_a_count_allows_for_the_goods_of_unpaid_orders(self):
+        def record(action, pieces):
+            self.manager.expect(201, "POST stock", {"order_no": self.number("K"), "action": action,
+                                                    "lines": [{"sku": "BOX", "qty": pieces * 1000}]})
+
+        def level():
+            return self.manager.expect(200, "GET stock")["items"][0]["level"]
+
+        record("delivery", 10)
+        with self.chain.offline(self.host):
+            for no, qty in ((self.no, 3000), (self.no + "B", 1000)):
+                self.manager.expect(202, "POST sales", {**self.sale, "order_no": no,
+                                                        "lines": [{"sku": "BOX", "qty": qty}]})
+            levels = [level()]
+            record("count", 6)
+            levels.append(level())
+            self.manager.expect(200, f"POST orders/{self.no}B/cancel", {"verb": "sale"})
+            self.manager.expect(201, f"POST queued-orders/{self.no}/settle", {"tender": "cash", "amount": 9000})
+        self.chain.wait_at_rest(with_reports=True)
+
+        self.assertEqual([*levels, level()], [6000, 6000, 7000])
+        self.assertEqual(self.chain.sql("SELECT level, counted, change FROM book.stock JOIN book.stock_movement"
+                                        " USING (store, sku) WHERE action = 'count'"), [["7000", "6000", "0"]])
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
     def test_its_draft_is_like_a_paid_one_and_only_a_manager_cancels_it(self):
         self.cashier.expect(201, f"PUT drafts/{self.no}", {"rev": 0, "verb": "sale", "sent": True, "data": {}})

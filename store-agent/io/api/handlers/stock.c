@@ -8,6 +8,7 @@
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/journal/journal_queue.h"
 #include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/backfill.h"
@@ -37,6 +38,7 @@ static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 {
 	const struct catalog *catalog = agent_catalog_at(s->agent, store_time_ms(s));
 	bool may_be_off_sale = journal_off_sale_rev(s->journal) != 0;
+	json_t *queued = journal_queued_goods(s->journal);
 	const struct article *a;
 	size_t position = 0;
 
@@ -53,9 +55,9 @@ static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 		writer_raw(w, "{");
 		writer_key_string(w, "sku", a->sku);
 		if (a->is_stocked) {
-			const struct journal_level level =
-				journal_stock_level(s->journal, sums, a->sku);
+			struct journal_level level = journal_stock_level(s->journal, sums, a->sku);
 
+			level.qty_milli -= json_integer_value(json_object_get(queued, a->sku));
 			put_level(&level, w);
 		}
 		if (is_off_sale)
@@ -63,6 +65,7 @@ static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]}");
+	json_decref(queued);
 }
 
 /* The step has a transaction of its own, so that no order fails with it. */
