@@ -699,7 +699,8 @@ components:
           description: >-
             The barcode of a scale's label, in place of `sku`, `qty` and `amount`. The agent reads it by the catalog's
             `scale_codes`. A wrong check digit, a weight of 0 and a weight of a piece article are `bad_value`. An
-            unknown article is `no_rule`.
+            unknown article is `no_rule`. If the label has only an amount, the quantity follows from the present price,
+            unless the line has `qty`: that of an earlier quote, or the one that the scale has printed.
         for_sku:
           type: string
           minLength: 1

@@ -92,10 +92,12 @@ static const struct article *article_of(const struct catalog *c, const char *sto
 }
 
 /* 0 if the label does not say. Scales also count pieces, and then print only the amount. */
-static int64_t qty_of(const struct article *a, int64_t amount, int64_t grams)
+static int64_t qty_of(const struct article *a, int64_t amount, int64_t grams, int64_t printed)
 {
 	bool is_priced = amount > 0 && a->price > 0;
 
+	if (printed > 0 && amount > 0 && grams == ARTICLE_NO_AMOUNT)
+		return printed;
 	if (a->unit_grams == 0)
 		return is_priced ? amount / a->price * SOLD_PIECE : SOLD_PIECE;
 	if (grams != ARTICLE_NO_AMOUNT)
@@ -106,8 +108,8 @@ static int64_t qty_of(const struct article *a, int64_t amount, int64_t grams)
 static enum article_refusal fill(const struct article *a, int64_t amount, int64_t grams,
 				 struct sale_line *l)
 {
-	int64_t qty = qty_of(a, amount, grams);
-	bool is_whole = amount <= 0 || a->price <= 0 || amount % a->price == 0;
+	int64_t qty = qty_of(a, amount, grams, l->qty_milli);
+	bool is_whole = l->qty_milli > 0 || amount <= 0 || a->price <= 0 || amount % a->price == 0;
 
 	if (a->unit_grams == 0 && (grams != ARTICLE_NO_AMOUNT || !is_whole))
 		return ARTICLE_NOT_WEIGHED;

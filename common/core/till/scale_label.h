@@ -15,7 +15,9 @@
 bool scale_label_is_pattern(const char *pattern);
 
 /* Set the line's SKU, quantity and amount from l->label, or return why not. The amount is ARTICLE_NO_AMOUNT if the
- * label has none. A code that an article has as a whole means one piece of it. `c` may be NULL. */
+ * label has none. A code that an article has as a whole means one piece of it. `c` may be NULL.
+ *
+ * If the label has only an amount, a quantity above 0 stays. Otherwise it follows from the present price. */
 enum article_refusal scale_label_read(const struct catalog *c, const char *store,
 				      struct sale_line *l);
 

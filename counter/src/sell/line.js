@@ -4,7 +4,8 @@
 //   pieces    1 if the line has a weight or a label
 //   weight?   in thousandths of the article's unit
 //   price?    of one piece or unit, if the cashier has entered it
-//   label?    `{code, qty, amount, listed?}`: a scale's label, as the host has read it, and the catalog's amount
+//   label?    `{code, qty, amount, listed?, price?}`: a scale's label, as the host has read it, and the catalog's
+//             amount and price at that time
 //   options?  SKUs; each piece gets each of them
 //   note?     for the bar's slip; the host's entry never has it
 //   appointment?  the id of the appointment that has added it
@@ -23,9 +24,14 @@ export const qtyOf = line => line.label?.qty ?? line.weight ?? line.pieces * PIE
 /* At the shelf price, without the options. */
 export const amountOf = line => line.label?.amount ?? Math.round((piecePrice(line) * qtyOf(line)) / PIECE)
 
+function listedNow({ sku, label }) {
+  const { price } = articleOfSku(sku)
+  return price === undefined || price === label.price ? label.listed : Math.round((price * label.qty) / PIECE)
+}
+
 /* `[the catalog's, the line's]` if their prices differ. For a label, these are the amounts. */
 export function priceChange({ sku, price, label }) {
-  const [from, to] = label ? [label.listed, label.amount] : [articleOfSku(sku).price, price]
+  const [from, to] = label ? [listedNow({ sku, label }), label.amount] : [articleOfSku(sku).price, price]
   return from !== undefined && to !== undefined && from !== to ? [from, to] : null
 }
 
@@ -60,7 +66,7 @@ export const shelfTotal = lines => withOptions(lines).reduce((total, line) => to
 export const requestLines = lines =>
   withOptions(lines).map(line => {
     const { sku, label, price, forSku } = line
-    if (label) return { label: label.code, ...creditOf(line) }
+    if (label) return { label: label.code, qty: label.qty, ...creditOf(line) }
     return {
       sku,
       for_sku: forSku,

@@ -1,6 +1,6 @@
 // Decides what a scan, or the text in the search field, means: an article, a receipt or a member.
 import { call, mistake } from '../api.js'
-import { articleName, articleOfCode, articlesNamed } from '../catalog.js'
+import { articleName, articleOfCode, articleOfSku, articlesNamed } from '../catalog.js'
 import { isCodeToPay, isMemberCode, mayBeMemberCode, noteCode } from '../members/member-code.js'
 import { SCAN_REFUSED, readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
@@ -56,7 +56,8 @@ async function addLabel(code) {
   }
   if (slot.order !== order || order.phase !== 'open')
     throw mistake('这张秤码没有加入本单，请重新扫码。', 'This label was not added. Scan it again.')
-  addLine(line.sku, { label: { code, qty: line.qty, amount: line.amount, listed: line.catalog_amount } })
+  const { sku, qty, amount, catalog_amount: listed } = line
+  addLine(sku, { label: { code, qty, amount, listed, price: articleOfSku(sku).price } })
 }
 
 function takeLabel(code) {

@@ -96,6 +96,14 @@ class Lines(CounterCase):
 
         self.assertEqual([(one["sku"], one["qty"]) for one in sale["lines"]], [(APPLES, 1235), ("EGG", 3000)])
 
+    def test_a_label_with_only_the_amount_keeps_the_quantity_that_is_sent(self):
+        order = self.order([{**label("21 10001 10000"), "qty": 5000}, {"label": LABEL, "qty": 5000}], 11724)
+
+        self.cashier.expect("approval_required", "POST sales", order)
+        sale = self.cashier.expect(201, "POST sales", {**order, **self.approval})
+
+        self.assertEqual([one["qty"] for one in sale["lines"]], [5000, 1235])
+
     def test_grams_on_a_label_become_jin(self):
         one, = self.sell([label("26 00042 00525 00750")], 525)["lines"]
 
@@ -274,6 +282,26 @@ class Page(PageCase):
         page.see("0.4 / 2 kg", ".receipt")
         page.scan(LABEL)
         self.refund("22.82")
+
+    def test_a_held_label_keeps_its_weight_when_the_price_changes(self):
+        page = self.page
+        page.scan(label("21 10001 10000")["label"])
+        page.see("7.163 kg", ".lines")
+        page.press("F8")
+        page.wait_for(".badge")
+        self.addCleanup(page.reload)
+        self.addCleanup(self.chain.publish_catalog, CATALOG, RULES)
+        self.chain.publish_catalog(CATALOG.replace("13.96", "9.96"), RULES)
+        page.see("9.96", ".tile")
+
+        page.press("F8")
+        page.click("Apples", "dialog b")
+        page.see("71.34", ".lines s")
+        self.pay("100.00")
+
+        booked = self.till("GET receipts/" + page.texts(".paid .figures dd")[-1])
+        self.assertEqual([one["qty"] for one in booked["lines"]], [7163])
+        self.next_sale()
 
     def test_a_marked_down_pack_does_not_return_a_dearer_one_of_its_weight(self):
         cheaper = label("26 10001 01480 01235")

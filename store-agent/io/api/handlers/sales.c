@@ -39,16 +39,16 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 	ret->label = body_text(s, "label", BODY_OPTIONAL, &label);
 	need = ret->label != NULL ? BODY_OPTIONAL : BODY_REQUIRED;
 	if (ret->label != NULL &&
-	    (body_has(s, "sku") || body_has(s, "qty") || body_has(s, "amount")))
-		body_refuse(s, "label", CODE_BAD_VALUE, "不能与 sku、qty、amount 同时填写",
-			    "stands in place of sku, qty and amount");
+	    (body_has(s, "sku") || body_has(s, "amount")))
+		body_refuse(s, "label", CODE_BAD_VALUE, "不能与 sku、amount 同时填写",
+			    "stands in place of sku and amount");
 	ret->for_sku = body_text(s, "for_sku", BODY_OPTIONAL, &sku);
 	fingerprint_text(print, NULL, "for_sku", ret->for_sku, NULL);
 	fingerprint_text(print, NULL, "label", ret->label, NULL);
 	ret->sku = body_text(s, "sku", need, &sku);
 	ret->category = body_text(s, "category", BODY_OPTIONAL, &category);
-	ret->qty_milli = body_int(s, "qty", need, 0, QTY_MAX, 1);
-	if (ret->qty_milli == 0)
+	ret->qty_milli = body_int(s, "qty", need, 0, QTY_MAX, ret->label == NULL);
+	if (ret->qty_milli == 0 && body_has(s, "qty"))
 		body_refuse(s, "qty", CODE_BAD_VALUE, "数量或重量须大于 0",
 			    "a quantity or a weight must be above 0");
 	ret->amount = body_int(s, "amount", r->call.who.is_counter ? BODY_OPTIONAL : need, 0,
