@@ -7,7 +7,9 @@ paths:
       summary: Open or close a shift, or put cash in or take it out
       description: >-
         It needs an `Idempotency-Key`, with a new value for each new request. It needs the right `sell`; taking cash out
-        and closing another lane's shift need `manage` instead. A difference never prevents a close.
+        and closing another lane's shift need `manage` instead. A difference never prevents a close. With
+        `recount`, a manager corrects the count of a closed shift, and both counts stay. It gets `shift_open` for an open
+        shift, and `shift_required` if the lane has no such shift.
       security: [{counter: []}]
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody:
@@ -18,7 +20,7 @@ paths:
               type: object
               required: [action, amount]
               properties:
-                action: {enum: [open, cash_in, cash_out, close]}
+                action: {enum: [open, cash_in, cash_out, close, recount]}
                 amount:
                   type: integer
                   minimum: 0
@@ -32,7 +34,7 @@ paths:
                 shift:
                   $ref: '#/components/schemas/Txn'
                   description: The shift that is meant. If another one is open, the answer is `shift_closed`.
-                lane: {$ref: '#/components/schemas/Lane', description: Only to close another lane's shift.}
+                lane: {$ref: '#/components/schemas/Lane', description: Only to close or recount another lane's shift.}
                 approval: {$ref: '#/components/schemas/Approval'}
               additionalProperties: false
             examples:
@@ -159,14 +161,14 @@ components:
           replayed: false
           trace_id: '4bf92f3577b34da6a3ce929d0e0e4736'
     shift_closed:
-      summary: This shift is closed already, and its first count stands. Open the next one to take cash.
+      summary: This shift is closed already, and only a manager can count again. Open the next one to take cash.
       value:
         error:
           type: refused
           code: shift_closed
           message:
-            zh: 这个班次已经交班，以第一次清点为准。如需收现金，请开始下一班。
-            en: This shift is closed already, and its first count stands. Open the next one to take cash.
+            zh: 这个班次已经交班，只有店长可以重新清点。如需收现金，请开始下一班。
+            en: This shift is closed already, and only a manager can count again. Open the next one to take cash.
           retryable: false
           at: '2026-11-22T18:30:05.120+08:00'
           business_day: '2026-11-22'

@@ -183,7 +183,7 @@ components:
           description: The lane's open shift; null if it has none, or nobody is signed in.
         last_shift:
           $ref: '#/components/schemas/Shift'
-          description: The lane's last shift, if that is closed and somebody is signed in.
+          description: The lane's last closed shift, if somebody is signed in.
         closed_day:
           $ref: '#/components/schemas/Day'
           description: Today, if it was closed early. Entries then belong to the next day.

@@ -59,8 +59,12 @@ export async function readSession() {
 /* Takes over the host's answer about a shift, if that is this lane's. */
 export function noteShift(shift) {
   if (shift.lane !== session.value?.lane) return
+  const isOpenOne = shift.shift === session.value.shift?.shift // a recount is of an earlier shift
   changes++
-  Object.assign(session.value, shift.state === 'open' ? { shift } : { shift: null, last_shift: shift })
+  Object.assign(
+    session.value,
+    shift.state === 'open' ? { shift } : { shift: isOpenOne ? null : session.value.shift, last_shift: shift },
+  )
 }
 
 /* Makes a call that is answered with the session. */

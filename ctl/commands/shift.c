@@ -35,7 +35,8 @@ static int shift_list(struct ctl *ctl, const struct args *args)
 	static const char *const fields[] = { "state",   "opened_at",  "closed_at", "closed_by",
 					      "sales",   "top_ups",    "refunds",   "expected",
 					      "counted", "difference", NULL };
-	static const char *const hidden[] = { "opened_by", "shift.closed_by", NULL };
+	static const char *const hidden[] = { "opened_by", "shift.closed_by", "recounted_at",
+					      "recounted_by", NULL };
 
 	ctl->totals = "cash_in cash_out shift.sales shift.top_ups shift.refunds shift.difference";
 	return print_list(ctl, args, "shifts", fields, hidden);

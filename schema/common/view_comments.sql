@@ -455,6 +455,11 @@ COMMENT ON COLUMN book.shift.difference IS
 COMMENT ON COLUMN book.shift.host_expected IS
 	'What the host expected at the close, in fen. 交班时主机显示的应有现金（分）。';
 COMMENT ON COLUMN book.shift.reason IS 'The note of the close, if it has one. 交班备注。';
+COMMENT ON COLUMN book.shift.first_counted IS
+	'The first count, in fen, if the drawer was counted again; else null. 首次清点的现金（分），未重新清点时为空。';
+COMMENT ON COLUMN book.shift.recounted_at IS 'When it was last counted again, or null. 最近一次重新清点的时间，可为空。';
+COMMENT ON COLUMN book.shift.recounted_by IS
+	'The staff number of the manager who made or approved that count. 重新清点或为其授权的店长工号。';
 
 COMMENT ON VIEW book.cash_movement IS
 	'Cash that was put into a drawer or taken out of it. 钱箱的现金存取记录。';

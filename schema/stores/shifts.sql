@@ -36,15 +36,19 @@ BEGIN
 END
 $$;
 
--- One row for each shift. A restored or cloned host may close a shift a second time; then the later count holds.
+-- One row for each shift. A manager's recount closes a shift a second time, and so may a restored or cloned host. The
+-- last count `z` then holds, and `f` is the first.
 CREATE OR REPLACE VIEW trib.shift AS
 	SELECT o.id, o.store, s.code, o.incarnation, o.seq, o.lane, o.business_day,
 		CASE WHEN z.seq IS NOT NULL THEN 'closed' WHEN i.state = 'active' THEN 'open' ELSE 'abandoned' END
 			AS state,
-		o.at AS opened_at, o.operator AS opened_by, z.at AS closed_at, z.operator AS closed_by,
+		o.at AS opened_at, o.operator AS opened_by, f.at AS closed_at, f.operator AS closed_by,
 		o.amount AS opening_float, m.cash_in, m.cash_out, c.sales, c.top_ups, c.refunds,
 		x.expected, z.amount AS counted, z.amount - x.expected AS difference, z.expected AS host_expected,
-		z.reason
+		z.reason,
+		CASE WHEN z.id <> f.id THEN f.amount END AS first_counted,
+		CASE WHEN z.id <> f.id THEN z.at END AS recounted_at,
+		CASE WHEN z.id <> f.id THEN coalesce(z.approved_by, z.operator) END AS recounted_by
 	FROM trib.shift_entry o
 	JOIN trib.store s ON s.store = o.store
 	JOIN trib.incarnation i ON i.store = o.store AND i.incarnation = o.incarnation
@@ -71,12 +75,20 @@ CREATE OR REPLACE VIEW trib.shift AS
 		ORDER BY e.at DESC, e.incarnation DESC, e.seq DESC
 		LIMIT 1
 	) z ON true
+	LEFT JOIN LATERAL (
+		SELECT e.*
+		FROM trib.shift_entry e
+		WHERE (e.store, e.shift_incarnation, e.shift_seq) = (o.store, o.incarnation, o.seq)
+			AND e.action = 'close'
+		ORDER BY e.at, e.incarnation, e.seq
+		LIMIT 1
+	) f ON true
 	WHERE o.action = 'open';
 
 CREATE OR REPLACE VIEW book.shift AS
 	SELECT code AS store, incarnation, seq, lane, business_day, state, opened_at, opened_by, closed_at, closed_by,
 		opening_float, cash_in, cash_out, sales, top_ups, refunds, expected, counted,
-		difference, host_expected, reason
+		difference, host_expected, reason, first_counted, recounted_at, recounted_by
 	FROM trib.shift x
 	WHERE trib.sees_store(x.store);
 SELECT trib.publish_view('shift', 'tributary_report');

@@ -103,6 +103,8 @@ struct shift_command {
 	uint64_t seq; /* of the shift that the request means; 0: whichever is open */
 	int64_t amount;
 	const char *reason; /* or NULL */
+	bool is_recount; /* it is a close of a shift that is closed already */
+	bool is_within_drawer; /* refuse to take out more than the expected cash */
 };
 
 /* Says that a request must have "day". */

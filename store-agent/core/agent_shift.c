@@ -5,6 +5,7 @@
  *   open                 that the lane has no open shift         sell
  *   cash in, close       an open shift                           sell; at another lane, manage
  *   cash out             an open shift                           manage
+ *   recount              a closed shift                          manage
  *
  * No refusal depends on the cash in the drawer. Otherwise a cashier could find out the expected
  * amount before the count. */
@@ -34,7 +35,9 @@ enum code agent_count_cash(struct agent *a, const struct shift *s, Trib__V1__Ent
 
 static enum code judge_state(const struct shift_command *cmd, const struct shift *s)
 {
-	if (cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
+	if (cmd->is_recount && (s->seq == 0 || (cmd->seq != 0 && cmd->seq != s->seq)))
+		return CODE_SHIFT_REQUIRED;
+	if (cmd->is_recount || cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
 		return s->is_open ? CODE_SHIFT_OPEN : CODE_OK;
 	if (s->is_open && (cmd->seq == 0 || cmd->seq == s->seq))
 		return CODE_OK;
@@ -48,7 +51,7 @@ enum code agent_shift(const struct agent_case *x)
 	const struct shift_command *cmd = &x->c->shift;
 	const struct shift *s = &x->l->shift;
 	bool is_managed = cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_OUT ||
-			  cmd->lane != x->c->lane;
+			  cmd->is_recount || cmd->lane != x->c->lane;
 	enum code code = agent_judge_right(x, is_managed ? STAFF_MANAGE : STAFF_SELL);
 	Trib__V1__Shift *b;
 
@@ -70,5 +73,6 @@ enum code agent_shift(const struct agent_case *x)
 	}
 	x->e->body_case = TRIB__V1__ENTRY__BODY_SHIFT;
 	x->e->shift = b;
-	return name_shift(x->a, s->is_open ? s->seq : x->e->seq, x->e);
+	return name_shift(
+		x->a, cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN ? x->e->seq : s->seq, x->e);
 }

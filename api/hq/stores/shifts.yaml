@@ -57,7 +57,7 @@ components:
       description: A row of book.shift; amounts are in fen.
       required: [shift, store, lane, day, state, opened_at, opened_by, opened_by_name, closed_at, closed_by,
         closed_by_name, float, cash_in, cash_out, sales, top_ups, refunds, expected, counted, difference, host_expected,
-        reason]
+        reason, first_counted, recounted_at, recounted_by, recounted_by_name]
       properties:
         shift: {type: string}
         store: {type: string}
@@ -81,6 +81,10 @@ components:
         difference: {type: [integer, 'null']}
         host_expected: {type: [integer, 'null'], description: What the host showed at the close.}
         reason: {type: [string, 'null']}
+        first_counted: {type: [integer, 'null'], description: Null unless the drawer was counted again.}
+        recounted_at: {type: [string, 'null'], format: date-time}
+        recounted_by: {type: [string, 'null'], description: The manager who made or approved the last count.}
+        recounted_by_name: {type: [string, 'null']}
 
     ShiftList:
       type: object

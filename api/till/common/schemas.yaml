@@ -799,7 +799,19 @@ components:
           format: int64
           description: Cash that refunds and cancels paid out, less what reversals took back.
         expected: {type: integer, format: int64, description: float + cash_in - cash_out + sales + top_ups - refunds}
-        counted: {type: integer, format: int64}
+        counts:
+          type: array
+          description: That of the close, and then the recounts; the first 100.
+          items:
+            type: object
+            required: [amount, at, staff]
+            properties:
+              amount: {type: integer, format: int64}
+              reason: {type: string}
+              at: {$ref: '#/components/schemas/Time'}
+              staff: {$ref: '#/components/schemas/StaffNo'}
+              approved_by: {$ref: '#/components/schemas/StaffNo'}
+        counted: {type: integer, format: int64, description: At the last count.}
         difference: {type: integer, format: int64, description: counted - expected}
         txn:
           $ref: '#/components/schemas/Txn'

@@ -2,6 +2,8 @@
  *
  *   open (float) ──> cash in, cash out, and orders with cash, in any order ──> close (count)
  *
+ * A manager's recount is a further close. The last count holds.
+ *
  * Each of these entries names its shift in `in_shift`. So the store and HQ add up the same cash,
  * whatever business days, restarts or other lanes' entries lie in between.
  *

@@ -17,7 +17,9 @@ const WEEK_MS = 6 * 86_400_000
 /* The host has shown the cashier another amount than HQ has computed from the booked entries. */
 const isDisputed = row => row.state === 'closed' && row.host_expected !== row.expected
 
-const needsCare = row => row.state === 'abandoned' || isDisputed(row) || Boolean(row.difference)
+const isRecounted = row => row.first_counted !== null
+
+const needsCare = row => row.state === 'abandoned' || isDisputed(row) || isRecounted(row) || Boolean(row.difference)
 
 /* A state of marks.js for its look, and the words. */
 function stateOf(row) {
@@ -46,6 +48,20 @@ const expectedParts = () => [
   amount(t('主机显示的应有现金', 'Expected by the host'), 'host_expected'),
 ]
 
+function countedColumn() {
+  const counted = amount(t('实点现金', 'Counted'), 'counted', { minor: true })
+  const first = amount(t('首次清点', 'First count'), 'first_counted')
+  const manager = employee(t('重新清点人', 'Recounted by'), 'recounted_by')
+  const before = row =>
+    t(
+      `原为 ${money(row.first_counted)}，${manager.value(row)}重新清点`,
+      `first ${money(row.first_counted)}; recounted by ${manager.value(row)}`,
+    )
+  const show = row =>
+    isRecounted(row) ? html`<span>${money(row.counted)} <small>${before(row)}</small></span>` : money(row.counted)
+  return { ...counted, show, saved: [counted, first, manager] }
+}
+
 const shiftColumns = () => [
   storeColumn(row => row.store),
   lane(),
@@ -57,7 +73,7 @@ const shiftColumns = () => [
     show: row => html`<${State} of=${stateOf(row)[0]} as=${stateOf(row)[1]} />`,
   }),
   amount(t('应有现金', 'Expected'), 'expected', { minor: true, saved: expectedParts() }),
-  amount(t('实点现金', 'Counted'), 'counted', { minor: true }),
+  countedColumn(),
   amount(t('差额', 'Difference'), 'difference', { total: true, show: row => signed(row.difference) }),
 ]
 

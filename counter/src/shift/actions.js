@@ -151,8 +151,8 @@ export function closeShift({ shift, lane }) {
   const label = () => t('实点现金（元）', 'Counted (yuan)')
   const hint = () =>
     t(
-      '请清点钱箱中的全部现金，含备用金。提交后才显示应有金额，且不能修改。',
-      'Count all cash in the drawer, with the float. You see the expected amount afterwards, and the count is final.',
+      '请清点钱箱中的全部现金，含备用金。提交后才显示应有金额，此后只有店长可以重新清点。',
+      'Count all cash in the drawer, with the float. You see the expected amount afterwards. Only a manager can count again.',
     )
   return ask({
     title: () => t(`交班 · ${lane} 号收银台`, `Close the shift of lane ${lane}`),
@@ -168,5 +168,22 @@ export function closeShift({ shift, lane }) {
       await refuseUnbooked(lane)
       return send(form, { action: 'close', shift, lane, amount })
     },
+  })
+}
+
+/* Corrects the count of a closed shift, and resolves to that shift. */
+export function recount({ shift, lane, counted }) {
+  const hint = () =>
+    t(
+      `上次清点为 ${money(counted)}。两次清点都会保留，总部可见。`,
+      `The last count was ${money(counted)}. Both counts stay, and HQ sees them.`,
+    )
+  return ask({
+    title: () => word('shift_action', 'recount'),
+    action: () => t('确定', 'OK'),
+    fields: { amount: '' },
+    body: form =>
+      html`<${Amount} form=${form} label=${t('实点现金（元）', 'Counted (yuan)')} hint=${hint()} keys=${() => ({})} />`,
+    submit: form => send(form, { action: 'recount', shift, lane, amount: readYuan(form.amount) }),
   })
 }

@@ -7,8 +7,8 @@ import { Refusal, warn } from '../parts/notice.js'
 import { canPrint, printSlip } from '../print/print.js'
 import { queueInWords } from '../queued/words.js'
 import { health, readSession, session, staffName } from '../session.js'
-import { count, html, money, ref, shallowRef, t, watch } from '../shared.js'
-import { closeShift } from './actions.js'
+import { count, html, money, ref, shallowRef, t, watch, word } from '../shared.js'
+import { closeShift, recount } from './actions.js'
 import { Slip, inYuan, namedSums, slipTitle, tenderRows, whoAndWhen } from './slip.js'
 
 const DAY_MS = 86_400_000
@@ -135,10 +135,15 @@ const closedShifts = ref([])
 
 /* A manager counts the drawer of a lane whose device is broken or unpaired. */
 async function closeElsewhere(open) {
-  const shift = await closeShift(open)
-  if (!shift) return
-  closedShifts.value.push(open.shift)
-  await ask({ title: () => slipTitle(shift), body: () => html`<${Slip} shift=${shift} />` })
+  let shift = await closeShift(open)
+  if (shift) closedShifts.value.push(open.shift)
+  const slip = {
+    title: () => slipTitle(shift),
+    body: () => html`<${Slip} shift=${shift} />`,
+    action: () => word('shift_action', 'recount'),
+    isRisky: true,
+  }
+  while (shift && (await ask(slip))) shift = (await recount(shift)) ?? shift
 }
 
 function OtherShifts({ shifts }) {

@@ -6,8 +6,8 @@ import { TopBar } from '../parts/frame.js'
 import { warn } from '../parts/notice.js'
 import { canPrint } from '../print/print.js'
 import { may, session } from '../session.js'
-import { html, t } from '../shared.js'
-import { closeShift, moveCash, openShift } from './actions.js'
+import { html, money, t } from '../shared.js'
+import { closeShift, moveCash, openShift, recount } from './actions.js'
 import { Day } from './day.js'
 import { Slip, printShift, slipTitle, whoAndWhen } from './slip.js'
 
@@ -41,6 +41,16 @@ const NoShift = () => html`<p class="empty">
   ${t('本收银台尚未开班。收付现金前须先开班。', 'This lane has no shift yet. Cash needs an open one.')}
 </p>`
 
+/* The next shift may have begun before somebody notices a wrong count. */
+function Recount() {
+  const { shift, last_shift: last } = session.value
+  if (!last) return null
+  const text = shift
+    ? t(`重新清点上一班（${money(last.counted)}）`, `Correct the last shift's count (${money(last.counted)})`)
+    : t('重新清点', 'Count again')
+  return html`<${Button} text=${text} kind="link" act=${() => recount(last)} />`
+}
+
 function Drawer() {
   const shift = session.value.shift ?? session.value.last_shift
   const { F10 } = keys()
@@ -54,6 +64,7 @@ function Drawer() {
     </header>
     ${shift ? html`<${Slip} shift=${shift} />` : html`<${NoShift} />`}
     <${Actions} />
+    <${Recount} />
   </section>`
 }
 

@@ -45,6 +45,9 @@ const partRows = shift => [
 
 const countRows = shift => [
   [t('应有现金', 'Expected'), shift.expected],
+  ...shift.counts
+    .slice(0, -1)
+    .map(({ amount, staff }) => [t(`此前清点（${staffName(staff)}）`, `Earlier count (${staffName(staff)})`), amount]),
   [t('实点现金', 'Counted'), shift.counted],
 ]
 

@@ -18,7 +18,8 @@ SELECT p.id, json_build_object(
 	'float', x.opening_float, 'cash_in', x.cash_in, 'cash_out', x.cash_out,
 	'sales', x.sales, 'top_ups', x.top_ups, 'refunds', x.refunds,
 	'expected', x.expected, 'counted', x.counted, 'difference', x.difference, 'host_expected', x.host_expected,
-	'reason', x.reason
+	'reason', x.reason, 'first_counted', x.first_counted, 'recounted_at', trib.rfc3339(x.recounted_at),
+	'recounted_by', x.recounted_by, 'recounted_by_name', trib.staff_name(x.store, x.recounted_by)
 )
 FROM (
 	SELECT e.id, e.at

@@ -3,16 +3,17 @@
 #include "store-agent/io/journal/journal_counter.h"
 #include "store-agent/io/turn/store.h"
 
-#define MOVEMENTS_MAX 100 /* that an answer lists; the sums have all */
+#define LISTED_MAX 100 /* movements or counts that an answer lists; the sums have all */
 
-const char *const shift_action_words[] = { "open", "cash_in", "cash_out", "close", NULL };
+const char *const shift_action_words[] = { "open", "cash_in", "cash_out", "close", "recount", NULL };
 const char *const payment_kind_words[N_PAYMENT_KINDS] = { "sales", "top_ups", "refunds" };
 
 struct writing {
 	const struct shift *shift;
 	struct json_writer *w;
-	struct json_writer movements;
-	size_t n_movements;
+	struct json_writer movements, counts;
+	size_t n_movements, n_counts;
+	int64_t counted; /* at the last count */
 };
 
 static bool has_sums(const struct tender_sums *t, size_t row)
@@ -54,13 +55,16 @@ void answer_put_tender_sums(const struct tender_sums *t, struct json_writer *w)
 	writer_raw(w, "]");
 }
 
-static void put_movement(const Trib__V1__Entry *e, struct json_writer *w)
+/* Append a cash movement or a count. */
+static void put_listed(const Trib__V1__Entry *e, struct json_writer *w)
 {
 	writer_comma(w);
 	writer_raw(w, "{");
-	writer_key_string(w, "action", shift_action_words[e->shift->action - 1]);
+	if (e->shift->action != TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE)
+		writer_key_string(w, "action", shift_action_words[e->shift->action - 1]);
 	writer_key_int(w, "amount", e->shift->amount);
-	writer_key_string(w, "reason", e->shift->reason);
+	if (e->shift->reason != NULL)
+		writer_key_string(w, "reason", e->shift->reason);
 	writer_key_time(w, "at", e->wall_ms, e->utc_offset_min);
 	writer_key_string(w, "staff", e->operator_);
 	if (e->approved_by != NULL)
@@ -77,8 +81,6 @@ static void put_close(const struct shift *shift, const Trib__V1__Entry *e, struc
 	writer_key_int(w, "top_ups", shift->cash.exact[PAYMENT_TOP_UP]);
 	writer_key_int(w, "refunds", shift->cash.exact[PAYMENT_REFUND]);
 	writer_key_int(w, "expected", e->shift->expected);
-	writer_key_int(w, "counted", e->shift->amount);
-	writer_key_int(w, "difference", e->shift->amount - e->shift->expected);
 }
 
 static void put_entry(void *ctx, const Trib__V1__Entry *e)
@@ -90,9 +92,13 @@ static void put_entry(void *ctx, const Trib__V1__Entry *e)
 		writer_key_string(x->w, "opened_by", e->operator_);
 		writer_key_day(x->w, "opened_day", e->business_day);
 	} else if (e->shift->action == TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE) {
-		put_close(x->shift, e, x->w);
-	} else if (x->n_movements++ < MOVEMENTS_MAX) {
-		put_movement(e, &x->movements);
+		if (x->n_counts == 0)
+			put_close(x->shift, e, x->w);
+		if (x->n_counts++ < LISTED_MAX)
+			put_listed(e, &x->counts);
+		x->counted = e->shift->amount;
+	} else if (x->n_movements++ < LISTED_MAX) {
+		put_listed(e, &x->movements);
 	}
 }
 
@@ -111,6 +117,7 @@ static void put_members(struct store *s, const struct shift *shift, const Trib__
 	writer_key_int(w, "cash_in", shift->cash_in);
 	writer_key_int(w, "cash_out", shift->cash_out);
 	writer_raw(&x.movements, "[");
+	writer_raw(&x.counts, "[");
 	journal_each_shift_entry(s->journal, shift->seq, put_entry, &x);
 	if (newest != NULL)
 		put_entry(&x, newest);
@@ -121,9 +128,15 @@ static void put_members(struct store *s, const struct shift *shift, const Trib__
 	if (!shift->is_open) { /* CT16 */
 		struct tender_sums tenders;
 
+		writer_key_int(w, "counted", x.counted);
+		writer_key_int(w, "difference", x.counted - shift_expected(shift));
+		writer_raw(&x.counts, "]");
+		writer_key(w, "counts");
+		writer_raw(w, x.counts.data);
 		journal_shift_tenders(s->journal, shift, &tenders);
 		answer_put_tender_sums(&tenders, w);
 	}
+	writer_finish(&x.counts);
 }
 
 void answer_put_shift(struct store *s, const struct shift *shift, struct json_writer *w)
@@ -142,7 +155,8 @@ void answer_of_shift(struct store *s, const struct agent_append *x, struct json_
 	writer_key_string(w, "txn", txn);
 	put_members(s, x->shift, x->entry, w);
 	answer_put_payments(s, "unused_payments", NULL, w);
-	if (!x->shift->is_open) /* the journal does not have this close yet */
+	if (!x->shift->is_open &&
+	    !x->command->shift.is_recount) /* the journal does not have this close yet */
 		answer_put_voided_payments(s, x->shift->lane, w);
 	writer_raw(w, "}");
 }

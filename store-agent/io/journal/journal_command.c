@@ -327,7 +327,9 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 	}
 	if (c->verb == AGENT_VERB_STOCK && c->stock->action == TRIB__V1__STOCK_ACTION__STOCK_COUNT)
 		journal_load_queued_goods(j, c->stock);
-	if (c->is_counter)
+	if (c->verb == AGENT_VERB_SHIFT && c->shift.is_recount && c->shift.seq != 0)
+		journal_shift_until(j, c->shift.lane, c->shift.seq, &l->core.shift);
+	else if (c->is_counter)
 		journal_last_shift(j, c->verb == AGENT_VERB_SHIFT ? c->shift.lane : c->lane,
 				   &l->core.shift);
 	if (c->witness.present && journal_head_at(j, c->witness.seq, j->witness_head))

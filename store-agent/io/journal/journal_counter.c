@@ -114,9 +114,15 @@ static struct shift shift_read(sqlite3_stmt *st)
 
 void journal_last_shift(struct journal *j, uint32_t lane, struct shift *ret)
 {
+	journal_shift_until(j, lane, INT64_MAX, ret);
+}
+
+void journal_shift_until(struct journal *j, uint32_t lane, uint64_t seq, struct shift *ret)
+{
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_LAST);
 
 	journal_bind_int(st, 1, lane);
+	journal_bind_int(st, 2, seq < INT64_MAX ? (int64_t)seq : INT64_MAX);
 	*ret = journal_row(j, st) ? shift_read(st) : (struct shift){ .seq = 0 };
 	journal_reset(st);
 }
@@ -211,5 +217,6 @@ int journal_put_shift(struct journal *j, const struct agent_append *x)
 	st = journal_statement(j, JOURNAL_SHIFT_ENTRY_PUT);
 	journal_bind_int(st, 1, (int64_t)s->seq);
 	journal_bind_int(st, 2, (int64_t)x->at.seq);
+	journal_bind_int(st, 3, !s->is_open);
 	return journal_write(j, st);
 }

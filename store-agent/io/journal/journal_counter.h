@@ -46,6 +46,9 @@ int MUST_CHECK journal_drop_draft(struct journal *j, const char *order_no);
 /* Read the lane's last shift, which may be closed; all zero if it has had none. */
 void journal_last_shift(struct journal *j, uint32_t lane, struct shift *ret);
 
+/* The same for its last shift that was opened at this seq or before. */
+void journal_shift_until(struct journal *j, uint32_t lane, uint64_t seq, struct shift *ret);
+
 /* Call `each` for the open shifts, in the order of their lanes. */
 void journal_each_open_shift(struct journal *j, void (*each)(void *ctx, const struct shift *s),
 			     void *ctx);

@@ -384,11 +384,11 @@
 		       "FROM pairing WHERE code_hash = ?1")                                        \
 	X(PAIRING_DROP, "DELETE FROM pairing WHERE code_hash = ?1")                                \
 	X(SHIFT_LAST, "SELECT " JOURNAL_SHIFT_COLUMNS " FROM shift WHERE lane = ?1 "               \
-		      "ORDER BY seq DESC LIMIT 1")                                                 \
+		      "AND seq <= ?2 ORDER BY seq DESC LIMIT 1")                                   \
 	X(SHIFT_OPEN, "SELECT " JOURNAL_SHIFT_COLUMNS " FROM shift WHERE is_open ORDER BY lane")   \
 	X(SHIFT_PUT, "REPLACE INTO shift (" JOURNAL_SHIFT_COLUMNS ") "                             \
 		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)")                                \
-	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry (shift, seq) VALUES (?1, ?2)")                 \
+	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry VALUES (?1, ?2, ?3)")                          \
 	X(SHIFT_ENTRIES, "SELECT e.bytes FROM shift_entry s JOIN entry e ON e.seq = s.seq "        \
 			 "WHERE s.shift = ?1 ORDER BY s.seq")                                      \
 	X(SHIFT_TENDER_ADD,                                                                        \
@@ -465,11 +465,12 @@
 	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE order_no = ?1 ORDER BY rowid")    \
 	X(PAYMENT_OPEN,                                                                            \
 	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE state <= 2 ORDER BY at_ms")       \
-	X(PAYMENT_VOIDED, "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment "                       \
-			  "WHERE voided_lane > 0 AND voided_lane = ?1 AND voided_seq >= "          \
-			  "(SELECT coalesce(max(seq), 0) FROM shift_entry WHERE shift = "          \
-			  "(SELECT max(seq) FROM shift WHERE lane = ?1 AND NOT is_open)) "         \
-			  "ORDER BY voided_seq")                                                   \
+	X(PAYMENT_VOIDED,                                                                          \
+	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment "                                       \
+	  "WHERE voided_lane > 0 AND voided_lane = ?1 AND voided_seq >= "                          \
+	  "(SELECT coalesce(min(seq), 0) FROM shift_entry WHERE is_close AND shift = "             \
+	  "(SELECT max(seq) FROM shift WHERE lane = ?1 AND NOT is_open)) "                         \
+	  "ORDER BY voided_seq")                                                                   \
 	X(PAYMENT_PUT, "INSERT INTO payment (" JOURNAL_PAYMENT_COLUMNS ") "                        \
 		       "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) "          \
 		       "ON CONFLICT (ref) DO UPDATE SET reason = ?9, state = ?10, "                \

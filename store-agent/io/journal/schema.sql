@@ -481,6 +481,7 @@ CREATE UNIQUE INDEX shift_open ON shift (lane) WHERE is_open;
 CREATE TABLE shift_entry (
   shift INTEGER NOT NULL,
   seq INTEGER NOT NULL,
+  is_close INTEGER NOT NULL,
   PRIMARY KEY (shift, seq)
 ) STRICT, WITHOUT ROWID;
 

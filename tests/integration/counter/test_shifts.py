@@ -148,6 +148,27 @@ class Shifts(ShiftsCase):
                          [3000, 7, 1007])
 
     @pytest.mark.slow
+    def test_a_manager_counts_again_and_both_counts_stay(self):
+        staff, lane = self.employee("sell")
+        lane.expect(201, "POST sales", self.sale(self.card(), ("cash", 29700)))
+        lane.shift("shift_open", "recount", 29700, **self.approval)
+        first = lane.shift(201, "close", 2970000)
+        following = lane.open_shift(29700)
+
+        lane.shift("approval_required", "recount", 29700, shift=first["shift"])
+        self.manager.shift("shift_required", "recount", 29700, shift=first["shift"])
+        again = lane.shift(201, "recount", 29700, shift=first["shift"], **self.approval)
+
+        session, at_hq = lane.expect(200, "GET session"), self.booked(first)
+        self.assertEqual((session["shift"]["shift"], session["last_shift"]["counts"]),
+                         (following["shift"], again["counts"]))
+        self.assertEqual(([one["amount"] for one in again["counts"]], again["difference"], again["tenders"]),
+                         ([2970000, 29700], 0, first["tenders"]))
+        self.assertEqual([at_hq[name] for name in ("first_counted", "counted", "difference", "closed_by",
+                                                   "recounted_by")], [2970000, 29700, 0, staff, MANAGER])
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
+
+    @pytest.mark.slow
     def test_a_full_books_check_finds_an_edited_shift(self):
         lane = self.lane()
         lane.open_shift()

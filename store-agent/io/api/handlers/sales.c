@@ -38,8 +38,7 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 
 	ret->label = body_text(s, "label", BODY_OPTIONAL, &label);
 	need = ret->label != NULL ? BODY_OPTIONAL : BODY_REQUIRED;
-	if (ret->label != NULL &&
-	    (body_has(s, "sku") || body_has(s, "amount")))
+	if (ret->label != NULL && (body_has(s, "sku") || body_has(s, "amount")))
 		body_refuse(s, "label", CODE_BAD_VALUE, "不能与 sku、amount 同时填写",
 			    "stands in place of sku and amount");
 	ret->for_sku = body_text(s, "for_sku", BODY_OPTIONAL, &sku);

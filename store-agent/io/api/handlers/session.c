@@ -40,10 +40,15 @@ static json_t *shift_json(struct store *s, uint32_t lane)
 	journal_last_shift(s->journal, lane, &last);
 	writer_clear(w);
 	writer_raw(w, "{");
-	if (!last.is_open)
+	if (last.is_open) {
+		writer_key(w, "shift");
+		answer_put_shift(s, &last, w);
+		journal_shift_until(s->journal, lane, last.seq - 1, &last);
+	} else {
 		writer_key_string(w, "shift", NULL);
+	}
 	if (last.seq != 0) {
-		writer_key(w, last.is_open ? "shift" : "last_shift");
+		writer_key(w, "last_shift");
 		answer_put_shift(s, &last, w);
 	}
 	if (agent_entry_day(s->agent, now, offset) != today)

@@ -33,11 +33,14 @@ void handle_shifts(struct call *call)
 	struct shift_command *cmd = &r->command.shift;
 	struct body_scope *top = &r->body.top;
 	bool is_movement;
+	int word;
 
 	command_require_key(r);
-	cmd->action = (Trib__V1__ShiftAction)(1 + body_word(top, "action", BODY_REQUIRED,
-							    shift_action_words));
-	fingerprint_int(&r->print, NULL, "action", cmd->action, 0);
+	word = 1 + body_word(top, "action", BODY_REQUIRED, shift_action_words);
+	cmd->is_recount = word > TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE;
+	cmd->action = cmd->is_recount ? TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE :
+					(Trib__V1__ShiftAction)word;
+	fingerprint_int(&r->print, NULL, "action", word, 0);
 	is_movement = cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_IN ||
 		      cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_OUT;
 	cmd->amount =
@@ -47,8 +50,8 @@ void handle_shifts(struct call *call)
 	cmd->lane = (uint32_t)body_int(top, "lane", BODY_OPTIONAL, 1, LANE_MAX, call->who.lane);
 	fingerprint_int(&r->print, NULL, "lane", cmd->lane, 0);
 	if (cmd->lane != call->who.lane && cmd->action != TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE)
-		body_refuse(top, "lane", CODE_BAD_VALUE, "对其他收银台的班次只能办理交班",
-			    "another lane's shift can only be closed");
+		body_refuse(top, "lane", CODE_BAD_VALUE, "对其他收银台的班次只能办理交班或重新清点",
+			    "another lane's shift can only be closed or counted again");
 	cmd->seq = read_shift(r);
 	if (cmd->seq != 0 && cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
 		body_refuse(top, "shift", CODE_BAD_VALUE, "新班次还没有编号",
