@@ -31,6 +31,9 @@ paths:
                   minLength: 1
                   maxLength: 200
                   description: At most 200 bytes. Moving cash needs one.
+                within_drawer:
+                  type: boolean
+                  description: Only with `cash_out`. More than the expected cash then gets `bad_value` for this field.
                 shift:
                   $ref: '#/components/schemas/Txn'
                   description: The shift that is meant. If another one is open, the answer is `shift_closed`.

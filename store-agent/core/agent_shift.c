@@ -7,8 +7,8 @@
  *   cash out             an open shift                           manage
  *   recount              a closed shift                          manage
  *
- * No refusal depends on the cash in the drawer. Otherwise a cashier could find out the expected
- * amount before the count. */
+ * No refusal that a cashier can get alone depends on the cash in the drawer. Otherwise they could find
+ * out the expected amount before the count. */
 #include "store-agent/core/agent_internal.h"
 
 static enum code name_shift(struct agent *a, uint64_t seq, Trib__V1__Entry *e)
@@ -59,6 +59,12 @@ enum code agent_shift(const struct agent_case *x)
 		code = judge_state(cmd, s);
 	if (code != CODE_OK)
 		return code;
+	if (cmd->is_within_drawer && cmd->amount > shift_expected(s)) {
+		x->facts->param = "within_drawer";
+		x->facts->detail = DETAIL("取出的金额超过钱箱应有的现金",
+					  "the amount is more than the drawer should have");
+		return CODE_BAD_VALUE;
+	}
 	b = arena_alloc(&x->a->arena, sizeof(*b));
 	if (b == NULL)
 		return CODE_INTERNAL;

@@ -115,6 +115,28 @@ function isMeantAgain({ movements }, action, amount) {
   })
 }
 
+const isExcessMeant = amount =>
+  ask({
+    title: () => t('超过钱箱应有的现金', 'That is more than the drawer should have'),
+    action: () => t('金额无误，照此记录', 'The amount is right: record it'),
+    isRisky: true,
+    body: () => html`<div class="stack">
+      <p>${t('尚未记录。请核对金额是否输错：', 'Nothing is recorded yet. Check that you have typed this correctly:')}</p>
+      <p class="banner limited"><b>${money(amount)}</b></p>
+    </div>`,
+  })
+
+/* The drawer may really have more than its entries say, so a manager can insist. */
+async function sendChecked(form, body) {
+  try {
+    return await send(form, { ...body, within_drawer: body.action === 'cash_out' || undefined })
+  } catch (error) {
+    if (error.param !== 'within_drawer') throw error
+    if (await isExcessMeant(body.amount)) return send(form, body)
+    form.key = null
+  }
+}
+
 /* The key follows from the shift as the dialog found it. So after a lost answer, either this shift has the first
  * attempt and the cashier is asked, or the second attempt has the same key. Any lane can guess that key and use it
  * up. The shift's sum has not changed then, and the next key is tried. */
@@ -124,7 +146,7 @@ async function sendMovement(form, shift, action) {
   for (let n = 0; ; n++) {
     form.key = `${shift.shift}-${action}-${shift[action]}-${n}`
     try {
-      return await send(form, { action, shift: shift.shift, ...movement })
+      return await sendChecked(form, { action, shift: shift.shift, ...movement })
     } catch (error) {
       if (error !== RECORDED || (await call('GET', '/session')).shift?.[action] !== shift[action]) throw error
     }

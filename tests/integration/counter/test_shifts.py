@@ -169,6 +169,18 @@ class Shifts(ShiftsCase):
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
     @pytest.mark.slow
+    def test_only_a_manager_learns_that_a_drawer_lacks_the_cash_to_take_out(self):
+        _, lane = self.employee("sell")
+        lane.expect(201, "POST sales", self.sale(self.card(), ("cash", 34700)))
+        checked = {"reason": "bank", "within_drawer": True}
+
+        lane.shift("approval_required", "cash_out", 34701, **checked)
+        refused = lane.shift("bad_value", "cash_out", 34701, **checked, **self.approval)
+        shift = lane.shift(201, "cash_out", 34700, **checked, **self.approval)
+
+        self.assertEqual((refused["param"], shift["cash_out"]), ("within_drawer", 34700))
+
+    @pytest.mark.slow
     def test_a_full_books_check_finds_an_edited_shift(self):
         lane = self.lane()
         lane.open_shift()

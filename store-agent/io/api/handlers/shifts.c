@@ -47,6 +47,8 @@ void handle_shifts(struct call *call)
 		command_int(r, top, "amount", BODY_REQUIRED, is_movement, SHIFT_AMOUNT_MAX, 0);
 	cmd->reason = command_text(r, top, "reason", is_movement ? BODY_REQUIRED : BODY_OPTIONAL,
 				   &reason);
+	if (cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_OUT)
+		cmd->is_within_drawer = body_bool(top, "within_drawer", BODY_OPTIONAL, false);
 	cmd->lane = (uint32_t)body_int(top, "lane", BODY_OPTIONAL, 1, LANE_MAX, call->who.lane);
 	fingerprint_int(&r->print, NULL, "lane", cmd->lane, 0);
 	if (cmd->lane != call->who.lane && cmd->action != TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE)
