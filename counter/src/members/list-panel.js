@@ -3,9 +3,10 @@ import { errorInWords, isHostDown, mistake } from '../api.js'
 import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { Refusal, warn } from '../parts/notice.js'
+import { tenderName } from '../payments/wallets.js'
 import { canPrint, printSlip } from '../print/print.js'
 import { Figure } from '../sell/cart.js'
-import { count, html, money, t, watch, word } from '../shared.js'
+import { count, html, money, t, watch } from '../shared.js'
 import { TenderChoices, TextField, tenderKeys } from './forms.js'
 import {
   chooseTender,
@@ -105,7 +106,7 @@ function figures() {
     [t('卡数', 'Cards'), count(list.results.filter(({ error }) => !error).length)],
     earlier > 0 && [t('其中此前已充', 'Of which earlier'), count(earlier)],
     [t('赠送', 'Bonus'), money(total(list.results, 'bonus'))],
-    [word('tender', tender), reference],
+    [tenderName({ type: tender }), reference],
   ].filter(Boolean)
 }
 
@@ -161,7 +162,7 @@ function Progress() {
   return html`<section class="panel outcome company" aria-busy=${list.isBusy}>
     <h2>${title()}</h2>
     <p class="figure">${money(sumOf(rows))}</p>
-    <p>${t(`${count(rows.length)} 张卡`, `Cards: ${count(rows.length)}`)} · ${word('tender', tender)} ${reference}</p>
+    <p>${t(`${count(rows.length)} 张卡`, `Cards: ${count(rows.length)}`)} · ${tenderName({ type: tender })} ${reference}</p>
     ${list.isSettled && html`<${Problems} of=${differences()} heading=${heading()} />`}
     ${!list.isSettled && html`<p class="advice">${advice()}</p>`}
     <${Refusal} of=${list.error} />

@@ -3,8 +3,8 @@ import { isHostDown } from '../api.js'
 import { nameOf } from '../catalog.js'
 import { Button, Field, Key, Keypad, tendersInWords } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
-import { LastPayment, ScanHint, Waiting, voidPending } from '../payments/state.js'
-import { pendingOf } from '../payments/wallets.js'
+import { LastPayment, RecordOnly, ScanHint, Waiting, awaitingScan, voidPending } from '../payments/state.js'
+import { canCollect, pendingOf, tenderName } from '../payments/wallets.js'
 import { printOrder } from '../print/print.js'
 import { Figure } from '../sell/cart.js'
 import { handBackInWords } from '../sell/held.js'
@@ -19,6 +19,7 @@ import { Done, Unfinished, askDiscard, doneKeys } from './outcome.js'
 import {
   amount,
   amountField,
+  awaitsScan,
   choose,
   chooseStep,
   confirm,
@@ -29,6 +30,7 @@ import {
   leave,
   moveStep,
   outcome,
+  recordOnly,
   slot,
   takeScan,
   tenders,
@@ -109,7 +111,8 @@ function Sum() {
 
 function Form() {
   const paid = money(amount())
-  const text = amount() ? t(`已收到 ${paid}，确认充值`, `${paid} received: top up`) : t('确认充值', 'Top up')
+  const received = amount() ? t(`已收到 ${paid}，确认充值`, `${paid} received: top up`) : t('确认充值', 'Top up')
+  const text = awaitsScan() && !canCollect(entry.reference) ? awaitingScan() : received
   const reference = referenceLabel(entry.tender)
   const hasReference = entry.tender && entry.tender !== 'cash'
   return html`<section class="panel payment top-up" aria-busy=${entry.isBusy || !entry.steps}>
@@ -126,6 +129,7 @@ function Form() {
         <${TenderChoices} chosen=${entry.tender} choose=${chooseTender} />
         <${ScanHint} />
         ${hasReference && html`<${TextField} form=${entry} name="reference" label=${reference} />`}
+        <${RecordOnly} tender=${entry.tender} act=${recordOnly} />
       </div>
       <${Staff} />
     </div>
@@ -157,6 +161,7 @@ function Paid() {
     title=${data.isDeposit ? t('定金已存入卡内', 'The deposit is on the card') : t('充值成功', 'Topped up')}
     figure=${money(gives.principal)}
     figures=${[
+      booked() && [tenderName(booked()), money(booked().amount)],
       [t('赠送', 'Bonus'), money(gives.bonus)],
       gives.points > 0 && [t('赠送积分', 'Points'), '+' + count(gives.points)],
       gives.tier && [t('会员等级', 'Tier'), nameOf('tier', gives.tier)],

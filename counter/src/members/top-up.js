@@ -10,7 +10,15 @@ import { ask } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
 import { charge, isPaidInTheEnd, isSpent, refuseSpent } from '../payments/collect.js'
 import { isPaidAgain, mayBeReturned } from '../payments/slip.js'
-import { canCollect, isStorePayment, mayBePaymentCode, pendingOf, walletOf } from '../payments/wallets.js'
+import {
+  SCAN_FIRST,
+  canCollect,
+  isStorePayment,
+  mayBePaymentCode,
+  pendingOf,
+  walletOf,
+  wallets,
+} from '../payments/wallets.js'
 import { hasArrived, isRepeatMeant, readReference, refuseCardNumber, withoutSpaces } from '../sell/checkout.js'
 import { readMember } from '../sell/sale.js'
 import { session } from '../session.js'
@@ -223,8 +231,12 @@ async function readReceived(isByCode = false) {
   return { id: randomId(), type: entry.tender, amount: amount(), payment_ref: reference || undefined }
 }
 
-async function submit() {
+export const awaitsScan = () => wallets().includes(entry.tender)
+
+async function submit(isRecordOnly = false) {
   if (!isConfirmed()) {
+    checkAmount()
+    if (awaitsScan() && !isRecordOnly) throw SCAN_FIRST
     const received = await readReceived()
     if (!received) return
     const { staff, isDeposit } = entry
@@ -275,6 +287,8 @@ export function confirm() {
   const typed = withoutSpaces(entry.reference)
   return canCollect(typed) && isUnused() ? payByCode(typed) : attempt(submit)
 }
+
+export const recordOnly = () => attempt(() => submit(true))
 
 /* Runs one step at a time. Resolves to its result, or shows its refusal. */
 async function attempt(step) {

@@ -135,7 +135,7 @@ function Facts({ receipt }) {
   const taken = opened.quote?.uses_taken ?? uses - left
   const figures = [
     [name ?? kindName(receipt), amountInWords(receipt), 'handed'],
-    ...receipt.tenders.map(one => [tenderWord(receipt, one.type) + wayOf(one), money(one.amount)]),
+    ...receipt.tenders.map(one => [tenderWord(receipt, one) + wayOf(one), money(one.amount)]),
     taken >= 0 && [t('已用次数', 'Uses taken'), `${count(taken)} / ${count(uses ?? receipt.uses)}`],
     receipt.staff && !receipt.lines?.length && [t('员工', 'Employee'), creditInWords(receipt)],
     receipt.restock === false && [t('商品', 'Goods'), t('未退回库存', 'Not restocked')],

@@ -1,5 +1,6 @@
 // What to call an order, its customer and its tenders. An order is a row of the day's list, or a receipt.
 import { articleName, articleOfSku, catalog } from '../catalog.js'
+import { tenderName } from '../payments/wallets.js'
 import { count, money, said, t, word } from '../shared.js'
 
 /* A code of the kind `order` in api/words.json. */
@@ -23,10 +24,10 @@ export const customerName = ({ walk_in, name, card }) =>
   walk_in ? t('散客', 'Walk-in') : (name ?? card ?? t('会员', 'Member'))
 
 /* Uses of a package are stored value only in the books. */
-export const tenderWord = (order, type) =>
-  order.package && !order.by_balance && type === 'stored_value' ? t('次卡', 'Package') : word('tender', type)
+export const tenderWord = (order, tender) =>
+  order.package && !order.by_balance && tender.type === 'stored_value' ? t('次卡', 'Package') : tenderName(tender)
 
-export const paidBy = order => [...new Set(order.tenders.map(({ type }) => tenderWord(order, type)))].join(' + ')
+export const paidBy = order => [...new Set(order.tenders.map(one => tenderWord(order, one)))].join(' + ')
 
 /* The name of the order's package, membership or redeemed article; undefined if it has none. */
 export function subjectName({ package: sold, membership, item, item_name: name }) {

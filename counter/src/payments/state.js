@@ -90,3 +90,16 @@ export function ScanHint() {
   const words = t(`${names}：直接扫顾客的付款码即可收款。`, `For ${names}, just scan the customer's payment code.`)
   return names ? html`<p class="hint">${words}</p>` : null
 }
+
+/* The separate choice for a wallet's money that has arrived without a scan. */
+export function RecordOnly({ tender, act }) {
+  const text = t('仅记账', 'Record only')
+  return wallets().includes(tender)
+    ? html`<div class="record-only">
+        <p class="hint">${t('顾客已通过收款码牌或收款终端付款？', 'Has the QR stand or terminal collected it?')}</p>
+        <${Button} text=${text} disabled=${isHostDown.value} act=${act} />
+      </div>`
+    : null
+}
+
+export const awaitingScan = () => t('请扫顾客的付款码', 'Scan the payment code')

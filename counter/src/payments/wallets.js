@@ -1,5 +1,5 @@
 // Knows payment codes, the wallets from which this store can collect, and the store's unused payments.
-import { call, refusal } from '../api.js'
+import { call, mistake, refusal } from '../api.js'
 import { SERVING, isOffline, may } from '../session.js'
 import { shallowRef, t, word } from '../shared.js'
 
@@ -45,6 +45,22 @@ export const wallets = () => (isOffline() ? [] : storePayments.value.wallets)
 export const isWallet = type => storePayments.value.wallets.includes(type)
 
 export const recordedName = type => word('tender', type) + t('（仅记账）', ' (recorded only)')
+
+/* A tender's name on screens and paper. It says so if a wallet's money was not collected by a scan. */
+export const tenderName = ({ type, payment_ref }) =>
+  isWallet(type) && isRecorded({ payment_ref }) ? recordedName(type) : word('tender', type)
+
+/* `[name, fen]` for each name that these tenders have. */
+export function sumsByName(tenders) {
+  const sums = new Map()
+  for (const one of tenders) sums.set(tenderName(one), (sums.get(tenderName(one)) ?? 0) + one.amount)
+  return [...sums]
+}
+
+export const SCAN_FIRST = mistake(
+  '尚未收款，请扫顾客的付款码。顾客已通过收款码牌或收款终端付款的，请点“仅记账”。',
+  'Nothing is paid yet. Scan the payment code. If the QR stand or terminal has the money, choose “Record only”.',
+)
 
 export const canCollect = text => isPaymentCode(text) && wallets().includes(walletOf(text))
 

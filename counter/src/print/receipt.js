@@ -2,9 +2,10 @@
 import { clock } from '../api.js'
 import { catalog, lineName, nameOf } from '../catalog.js'
 import { creditedNames } from '../parts/staff.js'
+import { sumsByName, tenderName } from '../payments/wallets.js'
 import { isQueued, queuedRows } from '../queued/words.js'
 import { employee, health, session, staffName } from '../session.js'
-import { count, money, pieces, said, t, word } from '../shared.js'
+import { count, money, pieces, said, t } from '../shared.js'
 import { barRows, pickupRows } from './pickup.js'
 
 const plain = fen => money(fen).replace('¥', '')
@@ -38,7 +39,10 @@ function packageRows({ package: id, item_name, uses, uses_left: left, last_day: 
 }
 
 const tenderRows = (tenders = [], prefix = '') =>
-  tenders.map(({ type, tender = type, amount }) => [prefix + word('tender', tender), plain(amount)])
+  tenders.map(({ tender, type = tender, amount, payment_ref }) => [
+    prefix + tenderName({ type, payment_ref }),
+    plain(amount),
+  ])
 
 function saleRows(sale) {
   const { lines = [], discounts, membership, paid_by_points: byPoints, payable } = sale
@@ -116,11 +120,10 @@ function orderRows(order) {
 /* What the customer has paid for all orders of a visit. A use was paid with its package. */
 function visitRows(orders) {
   const tenders = orders.filter(order => order.gives || !order.package).flatMap(order => order.tenders ?? [])
-  const row = type => [word('tender', type), plain(sum(tenders.filter(one => one.type === type)))]
   return [
     null,
     [t('本次总计', 'Grand total'), money(sum(tenders)), 'large'],
-    ...[...new Set(tenders.map(({ type }) => type))].map(row),
+    ...sumsByName(tenders).map(([name, fen]) => [name, plain(fen)]),
   ]
 }
 

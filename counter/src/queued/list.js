@@ -6,6 +6,7 @@ import { withApproval } from '../parts/approval.js'
 import { Button, Field, once, tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
+import { tenderName } from '../payments/wallets.js'
 import { printOrder } from '../print/print.js'
 import { askPin, readReference, refuseCardNumber } from '../sell/checkout.js'
 import { handBackInWords } from '../sell/held.js'
@@ -99,7 +100,7 @@ function collect(order, tender) {
     })
   }
   return ask({
-    title: () => word('tender', tender),
+    title: () => tenderName({ type: tender }),
     action: () => t('已收到', 'Received'),
     isRisky: true,
     fields: { amount: order.payable, reference: '' },
@@ -158,7 +159,7 @@ function chooseAction(order) {
   const names = order.items.map(lineName)
   const actions = [
     [t('重新扣卡', 'Try the card again'), chargeAgain],
-    ...TENDERS.map(([type]) => [word('tender', type), () => collect(order, type)]),
+    ...TENDERS.map(([type]) => [tenderName({ type }), () => collect(order, type)]),
     [t('坏账核销', 'Write off'), writeOff],
     [t('撤销', 'Cancel it'), cancel],
   ]

@@ -8,7 +8,16 @@ import { readYuan, tendersInWords, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { mayBeLabel, readLabel } from '../parts/weight.js'
 import { askVoid, isPaidAgain, mayBeReturned } from '../payments/slip.js'
-import { PAYMENT_CODE, canCollect, isPaymentCode, isRecorded, isUnused, mayBePaymentCode } from '../payments/wallets.js'
+import {
+  PAYMENT_CODE,
+  SCAN_FIRST,
+  canCollect,
+  isPaymentCode,
+  isRecorded,
+  isUnused,
+  mayBePaymentCode,
+  wallets,
+} from '../payments/wallets.js'
 import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { payByCode } from './code-payment.js'
@@ -494,7 +503,10 @@ export function check({ orders, due, taken, refusal: refused }) {
     throw mistake(`还需支付 ${money(due)}，请选择支付方式。`, `${money(due)} is still due. Choose how it is paid.`)
 }
 
-async function collect(isPart) {
+/* Whether only a payment code, or the choice to record, takes the chosen tender. */
+export const awaitsScan = () => wallets().includes(sale.tender) && ordersToCollect().length > 0
+
+async function collect({ isPart, isRecordOnly }) {
   const { order } = slot
   const seen = (sale.shown ?? sale.plan)?.payable
   await nextTick()
@@ -506,6 +518,7 @@ async function collect(isPart) {
   // The cashier confirms only a price that was on the screen.
   if (isStale() || !plan || (shown ?? plan).payable !== seen) return
   if (!shown) check(plan)
+  if (awaitsScan() && !isRecordOnly) throw SCAN_FIRST
   const tenders = readTenders(isPart).map(tender => ({ ...tender, id: randomId() }))
   const orders = plan.orders.map(one => withTenders(one, tenders))
   const isWhole = !shown && orders.every(({ due }) => due === 0)
@@ -535,11 +548,12 @@ export async function attempt(step) {
   }
 }
 
-/* Takes the entered tender, and books the visit if nothing is due after it. Too little cash needs `isPart`. */
-export async function confirm(isPart = false) {
+/* Takes the entered tender, and books the visit if nothing is due after it. Too little cash needs `isPart`, and
+ * a wallet that could be scanned needs `isRecordOnly`. */
+export async function confirm(choice = {}) {
   const typed = withoutSpaces(entry.reference)
   if (entry.isBusy || isHostDown.value || sale.searches.length > 0) return
-  await (canCollect(typed) ? payByCode(typed) : attempt(() => collect(isPart)))
+  await (canCollect(typed) && !choice.isRecordOnly ? payByCode(typed) : attempt(() => collect(choice)))
 }
 
 /* Why stored value pays what it does. */

@@ -4,12 +4,13 @@ import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal } from '../parts/notice.js'
 import { creditInWords } from '../parts/staff.js'
-import { LastPayment, ScanHint } from '../payments/state.js'
-import { wallets } from '../payments/wallets.js'
+import { LastPayment, RecordOnly, ScanHint, awaitingScan } from '../payments/state.js'
+import { canCollect, tenderName, wallets } from '../payments/wallets.js'
 import { QueueOffer, queueSale } from '../queued/offer.js'
 import { count, html, money, t, word } from '../shared.js'
 import {
   acceptTotal,
+  awaitsScan,
   change,
   changeStored,
   chooseTender,
@@ -131,11 +132,11 @@ const Orders = () => html`<ul class="visit" aria-label=${t('本次各项', 'Orde
   ${sale.plan.orders.map(one => html`<${Order} of=${one} />`)}
 </ul>`
 
-function Received({ tender: { key, type, amount, change }, at }) {
+function Received({ tender: { key, type, amount, change, payment_ref }, at }) {
   const what = !hasOnlyGoods() && titleOf(draft().extras.find(extra => extra.key === key))
   return html`<${Share}
     icon=${type}
-    name=${word('tender', type)}
+    name=${tenderName({ type, payment_ref })}
     hint=${joined(t('已收', 'Received'), what, changeInWords(change))}
     amount=${money(amount)}
     action=${html`<${Link} text=${t('退还', 'Hand back')} act=${() => handBack(at)} />`}
@@ -192,7 +193,7 @@ function Cash() {
     </button>`
   const rounding = roundingInWords((sale.shown ?? sale.plan).due - asked)
   const back = change()
-  const part = html`<${Button} text=${t('先收这些，其余另付', 'Take this as a part')} act=${() => confirm(true)} />`
+  const part = html`<${Button} text=${t('先收这些，其余另付', 'Take this as a part')} act=${() => confirm({ isPart: true })} />`
   return html`<div class="stack">
     <${Field}
       form=${entry}
@@ -215,12 +216,10 @@ export const referenceLabel = tender =>
     : t('支付流水号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')
 
 const terminalHint = () =>
-  wallets().includes(sale.tender)
-    ? t('不扫付款码而直接确认，只记账，不扣款。', 'Without a payment code, confirming only records the money.')
-    : t(
-        '请先在收款终端或收款码上收款，到账后再确认。',
-        'Collect on the terminal or QR stand first. Confirm when the money has arrived.',
-      )
+  t(
+    '请先在收款终端或收款码上收款，到账后再确认。',
+    'Collect on the terminal or QR stand first. Confirm when the money has arrived.',
+  )
 
 const Terminal = ({ order }) => html`<div class="stack">
   <${Field} form=${entry} name="amount" label=${amountLabel(order)} placeholder=${writeYuan(order.due)} />
@@ -231,7 +230,8 @@ const Terminal = ({ order }) => html`<div class="stack">
     inputmode="text"
     label=${referenceLabel(sale.tender)}
   />
-  <p class="hint">${terminalHint()}</p>
+  ${!awaitsScan() && html`<p class="hint">${terminalHint()}</p>`}
+  <${RecordOnly} tender=${sale.tender} act=${() => confirm({ isRecordOnly: true })} />
 </div>`
 
 const CardLimit = ({ plan: { stored, due } }) => html`<p class="banner limited" role="status">
@@ -308,6 +308,7 @@ function confirmInWords() {
   const orders = sale.plan && sale.tender ? ordersToCollect() : []
   const due = orders.reduce((total, order) => total + order.due, 0)
   if (sale.isBooking) return t('正在收款…', 'Charging…')
+  if (due > 0 && awaitsScan() && !canCollect(entry.reference)) return awaitingScan()
   if (due > 0 && (sale.shown || due < sale.plan.due)) return t('这一笔已收到', 'Record this payment')
   return t(hasOnlyUses() ? '确认扣次' : '完成收款', 'Complete')
 }

@@ -4,7 +4,7 @@ import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
 import { LastPayment } from '../payments/state.js'
-import { isRecorded, isUnused } from '../payments/wallets.js'
+import { isRecorded, isUnused, sumsByName } from '../payments/wallets.js'
 import { Reprint } from '../print/print.js'
 import { chargedLater, isQueued, payerLabel, payerOf } from '../queued/words.js'
 import { count, html, money, t, word } from '../shared.js'
@@ -67,10 +67,8 @@ const totalOf = (list, field) => list.reduce((total, one) => total + (one[field]
 function tenderFigures(answers) {
   const tenders = answers.flatMap(answer => answer.tenders)
   const rounding = answers.reduce((total, answer) => total + offBy(answer, 'rounding'), 0)
-  return [...new Set(tenders.map(({ type }) => type))].map(type => {
-    const own = tenders.filter(one => one.type === type)
-    return [word('tender', type) + roundingInWords(type === 'cash' ? rounding : 0), money(sum(own))]
-  })
+  const roundingOf = name => roundingInWords(name === word('tender', 'cash') ? rounding : 0)
+  return sumsByName(tenders).map(([name, fen]) => [name + roundingOf(name), money(fen)])
 }
 
 function headingOf(answers) {

@@ -120,6 +120,56 @@ class CounterPayments(PageCase):
             " performance.getEntries().map(one => one.name)]")]))
         self.next_sale()
 
+    @pytest.mark.slow
+    def test_enter_waits_for_the_scan_of_a_sale_and_of_a_top_up(self):
+        page = self.page
+        page.scan(POT)
+        self.step(" ", "F2", "Enter")
+        page.see("Nothing is paid yet", ".refusal")
+        page.look("awaiting-scan")
+        self.look("awaiting-scan-handheld")
+        self.scan_code()
+        sold = self.booked()
+        self.next_sale()
+
+        self.begin_top_up(self.member(100))
+        self.step("F3", "Enter")
+        page.see("Nothing is paid yet", ".refusal")
+        self.look("top-up-awaiting-scan")
+        self.scan_code("alipay")
+
+        self.assertEqual(sold + self.booked(), [("wechat", 10000, self.charges()[0]),
+                                                ("alipay", 30000, self.charges()[1])])
+        page.press(" ")
+        self.end_top_up()
+
+    def test_recorded_money_is_shown_apart_from_collected_money(self):
+        page = self.page
+        page.click("Shift")
+        self.step(" ", "0", "Enter")
+        page.see("Counted", ".slip")
+        page.open_shift()
+        page.click("Sell")
+        page.scan(POT)
+        self.step(" ", "F2", "30")
+        page.click("Record only")
+        page.see("¥70.00", ".due")
+
+        self.scan_code()
+
+        page.wait_for(".paid")
+        self.assertEqual(page.texts(".paid .figures dt")[:2], ["WeChat Pay (recorded only)", "WeChat Pay"])
+        self.paper_with("WeChat Pay (recorded only) 30.00 WeChat Pay 70.00")
+        self.next_sale()
+        page.click("Orders")
+        page.see("WeChat Pay (recorded only) + WeChat Pay", ".day")
+        page.click("Shift")
+        self.step(" ", "0", "Enter")
+        self.paper_with("WeChat Pay (scanned) ¥70.00 WeChat Pay (recorded only) ¥30.00")
+        page.look("slip-recorded")
+        page.open_shift()
+        page.click("Sell")
+
     def test_a_declined_code_shows_its_reason_and_the_next_one_pays_when_the_customer_confirms(self):
         page = self.page
         page.scan(POT)
@@ -127,7 +177,7 @@ class CounterPayments(PageCase):
         page.see("Alipay ¥100.00 was not collected", ".last-payment")
         page.see(self.drafts()[0]["payments"][0]["message"]["en"], ".last-payment")
         self.look("declined")
-        self.step("Enter")
+        page.click("Record only")
         page.see("Has the money arrived?")
         page.press("Escape")
 
