@@ -4,6 +4,7 @@ import { codeForSale, isMemberCode } from '../members/member-code.js'
 import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { askPin, changesInWords, entry } from '../sell/checkout.js'
+import { packageToOffer } from '../sell/entitlements.js'
 import { isCardLimited } from '../sell/plan.js'
 import { bodyOf, draft, isWalkIn, maySpend, sale, slot } from '../sell/sale.js'
 import { ordersOf } from '../sell/visit.js'
@@ -41,7 +42,8 @@ function choosePayer(payers) {
 function isOffered() {
   if (!health.value.queued?.enabled || candidates().length === 0 || sale.tender || sale.searches.length > 0)
     return false
-  if (draft().extras.length > 0 || draft().received.length > 0 || !(sale.plan?.due > 0)) return false
+  if (draft().extras.length > 0 || draft().received.length > 0 || !(sale.plan?.due > 0) || packageToOffer())
+    return false
   return isOffline() || isCardLimited() || sale.wasOutOfReach
 }
 

@@ -22,6 +22,7 @@ import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { payByCode } from './code-payment.js'
 import { offBy } from './discount.js'
+import { packageToOffer, refuseWhileOffered, useOffered } from './entitlements.js'
 import { callOf, packagePayment, usesInWords } from './extras.js'
 import { priceChange } from './line.js'
 import { planOf, planned, replan } from './plan.js'
@@ -517,6 +518,7 @@ async function collect({ isPart, isRecordOnly }) {
     slot.order !== order || order.phase !== 'open' || order.data !== data || !sale.isPaying || sale.edits !== edits
   // The cashier confirms only a price that was on the screen.
   if (isStale() || !plan || (shown ?? plan).payable !== seen) return
+  refuseWhileOffered()
   if (!shown) check(plan)
   if (awaitsScan() && !isRecordOnly) throw SCAN_FIRST
   const tenders = readTenders(isPart).map(tender => ({ ...tender, id: randomId() }))
@@ -553,6 +555,7 @@ export async function attempt(step) {
 export async function confirm(choice = {}) {
   const typed = withoutSpaces(entry.reference)
   if (entry.isBusy || isHostDown.value || sale.searches.length > 0) return
+  if (packageToOffer()) return attempt(() => useOffered(packageToOffer()))
   await (canCollect(typed) && !choice.isRecordOnly ? payByCode(typed) : attempt(() => collect(choice)))
 }
 

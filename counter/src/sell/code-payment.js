@@ -28,6 +28,7 @@ import {
   tenderFor,
   withTenders,
 } from './checkout.js'
+import { refuseWhileOffered } from './entitlements.js'
 import { planned, replan } from './plan.js'
 import { draft, hasItems, sale, slot } from './sale.js'
 import { findMember, isCardNumber, labelsInProgress } from './search.js'
@@ -78,6 +79,7 @@ async function planWith(code) {
   sale.isPaying = true
   const before = await presentPlan()
   if (sale.searches.length > 0) throw IN_PROGRESS
+  refuseWhileOffered()
   if (before.due === 0 && (before.stored === 0 || draft().received.length > 0)) throw ALREADY_PAID
   if (sale.tender === 'cash' && entry.amount) throw CASH_FIRST
   refuseSpent(code)

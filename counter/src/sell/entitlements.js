@@ -11,9 +11,10 @@ import { health, isOffline, session } from '../session.js'
 import { html, money, t } from '../shared.js'
 import { checkIns } from './check-in.js'
 import { inTurn, usesInWords } from './extras.js'
+import { isMeasured } from './line.js'
 import { HAS_RECEIVED, draft, edit, readMember, sale, slot } from './sale.js'
 import { shortMoney } from './tiles.js'
-import { listedExtras, marksOf } from './visit.js'
+import { listedExtras, marksOf, unmarkedPieces } from './visit.js'
 
 const MAX_EXTRAS = 20
 const MAX_COUPONS = 32
@@ -68,10 +69,10 @@ const offerOf = ({ kind, id }) =>
 
 const useOf = (id, lot) => draft().extras.find(one => one.kind === 'use' && one.id === id && one.lot === lot)
 
-function addUse(use) {
+function addUse(use, uses = 1) {
   const known = useOf(use.id, use.lot)
-  if (known) stepExtra(known, 1)
-  else addExtra({ kind: 'use', ...use, uses: 1 })
+  if (known) stepExtra(known, uses)
+  else addExtra({ kind: 'use', ...use, uses })
 }
 
 /* The host checks the right to a lower price at the payment. */
@@ -130,6 +131,39 @@ const until = day => (day ? t(`${day} 到期`, `until ${day}`) : '')
 const paused = ({ paused_until: day }) => day && t(`暂停至 ${day}`, `paused until ${day}`)
 
 const joined = (...parts) => parts.filter(Boolean).join(' · ')
+
+/* The pieces of an article that money would pay. A membership may include some. */
+function piecesToPay(sku) {
+  const marks = marksOf(draft())
+  const lines = draft().lines.filter(line => line.sku === sku && !isMeasured(line) && !line.forSku)
+  const included = sale.member.included?.find(one => one.sku === sku && one.state === 'valid')
+  return lines.reduce((total, line) => total + unmarkedPieces(line, marks), 0) - (included?.left ?? 0)
+}
+
+/* The member's package that ends first of those which could pay for more of the order, with that number of `uses`.
+ * Payment asks about it before it takes any money. */
+export function packageToOffer() {
+  if (sale.isBooking || draft().received.length > 0) return undefined
+  return (sale.member?.packages ?? [])
+    .filter(one => one.sku && !draft().declined.includes(one.sku) && !one.paused_until && !isOver(one.last_day))
+    .map(one => {
+      const left = one.uses_left - (useOf(one.package, one.lot)?.uses ?? 0)
+      return { ...one, uses: Math.min(left, piecesToPay(one.sku)) }
+    })
+    .filter(({ uses }) => uses > 0)
+    .sort((a, b) => (a.last_day ?? '9').localeCompare(b.last_day ?? '9'))[0]
+}
+
+export const useOffered = ({ package: id, name, sku, lot, uses_left: most, uses }) =>
+  addUse({ id, name, sku, lot, most }, uses)
+
+export const declineOffered = ({ sku }) => edit(({ declined }) => declined.push(sku))
+
+/* Throws while Payment has that question. */
+export function refuseWhileOffered() {
+  if (packageToOffer())
+    throw mistake('尚未扣款。请先选择是否使用次卡。', 'Nothing was charged. First choose whether the package pays.')
+}
 
 // Each of the following lists has `{name, hint, amount?, isChosen?, act?}`.
 

@@ -1,5 +1,6 @@
 // Draws Payment. checkout.js has what it does.
 import { isHostDown } from '../api.js'
+import { articleName, articleOfSku } from '../catalog.js'
 import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal } from '../parts/notice.js'
@@ -7,6 +8,7 @@ import { creditInWords } from '../parts/staff.js'
 import { LastPayment, RecordOnly, ScanHint, awaitingScan } from '../payments/state.js'
 import { canCollect, tenderName, wallets } from '../payments/wallets.js'
 import { QueueOffer, queueSale } from '../queued/offer.js'
+import { isOffline } from '../session.js'
 import { count, html, money, t, word } from '../shared.js'
 import {
   acceptTotal,
@@ -24,6 +26,7 @@ import {
   togglePackages,
   togglePoints,
 } from './checkout.js'
+import { declineOffered, packageToOffer } from './entitlements.js'
 import { isUse, kindInWords, moneyOf, usesInWords } from './extras.js'
 import { isCardLimited } from './plan.js'
 import { draft, edit, isWalkIn, maySpend, sale, slot, spendable } from './sale.js'
@@ -38,11 +41,17 @@ function back() {
   if (draft().stored !== null && draft().received.length === 0) edit(data => (data.stored = null))
 }
 
+function decline() {
+  if (entry.isBusy) return
+  entry.error = null
+  declineOffered(packageToOffer())
+}
+
 export const paymentKeys = () => ({
   ...Object.fromEntries(TENDERS.filter(([, key]) => key).map(([type, key]) => [key, () => chooseTender(type)])),
   F7: () => (mayPayPackages() ? togglePackages() : queueSale()), // a visit with a package is never queued
   F8: acceptTotal,
-  F9: togglePoints,
+  F9: () => (packageToOffer() ? decline() : togglePoints()),
   Enter: confirm,
   Escape: back,
   Space() {}, // a second Space must not reach the amount
@@ -247,6 +256,25 @@ const Entry = ({ order }) => html`<div class="entry">
   <${Keypad} form=${entry} name="amount" hasPoint />
 </div>`
 
+function PackageOffer({ of: { name, sku, uses, uses_left: left, available_here: here } }) {
+  const article = articleName(articleOfSku(sku))
+  const local = isOffline() && here < left && t(`本店可用 ${here} 次`, `${here} available here`)
+  return html`<div class="contents package-offer">
+    <p class="banner limited" role="status">
+      ${t(`该会员有“${article}”的次卡，本次是否扣次？`, `The member has a package for ${article}. Shall it pay?`)}
+    </p>
+    <ul class="shares">
+      <${Share}
+        icon="stored_value"
+        name=${name}
+        hint=${joined(t(`剩 ${left} 次`, `${left} left`), local)}
+        amount=${usesInWords(uses)}
+        action=${html`<${Button} text=${t('不用', "Don't use")} kind="link" shortcut="F9" act=${decline} />`}
+      />
+    </ul>
+  </div>`
+}
+
 function Contents() {
   if (sale.searches.length > 0)
     return html`<p class="empty" aria-busy="true">${t('正在查找会员…', 'Looking for the member…')}</p>`
@@ -254,6 +282,7 @@ function Contents() {
     return html`<p class="empty">
       ${t('请扫会员码或卡，或返回输入手机号。', 'Scan a member code or card, or go back and type a phone number.')}
     </p>`
+  if (packageToOffer()) return html`<${PackageOffer} of=${packageToOffer()} />`
   if (sale.error && draft().received.length > 0) return html`<div class="contents"><${Shares} /></div>`
   if (!sale.plan)
     return html`<p class="empty" aria-busy=${!sale.error}>${sale.error ? '' : t('正在计价…', 'Pricing…')}</p>`
@@ -308,6 +337,7 @@ function confirmInWords() {
   const orders = sale.plan && sale.tender ? ordersToCollect() : []
   const due = orders.reduce((total, order) => total + order.due, 0)
   if (sale.isBooking) return t('正在收款…', 'Charging…')
+  if (packageToOffer()) return t('使用次卡', 'Use the package')
   if (due > 0 && awaitsScan() && !canCollect(entry.reference)) return awaitingScan()
   if (due > 0 && (sale.shown || due < sale.plan.due)) return t('这一笔已收到', 'Record this payment')
   return t(hasOnlyUses() ? '确认扣次' : '完成收款', 'Complete')

@@ -29,6 +29,7 @@ export const HAS_RECEIVED = mistake(
  *   lines      the goods (line.js)
  *   paysPackages  stored value also pays for new packages
  *   extras     memberships, packages and uses, in the order in which they are paid (extras.js)
+ *   declined   the articles for which the member wants to use no package
  *   coupons    the rules of the coupons that are chosen for the lines
  *   discount   the order discount on the lines (discount.js), or null
  *   earlier    the customer's orders that are paid already, each as `outcome()` has returned it
@@ -45,6 +46,7 @@ export const HAS_RECEIVED = mistake(
 const blank = () => ({
   lines: [],
   extras: [],
+  declined: [],
   coupons: [],
   discount: null,
   earlier: [],
@@ -181,7 +183,7 @@ export function edit(change) {
   const hadItems = hasItems()
   change(draft())
   // The next article may be another customer's.
-  if (hadItems && !hasItems()) Object.assign(draft(), { discount: null, note: '' })
+  if (hadItems && !hasItems()) Object.assign(draft(), { discount: null, note: '', declined: [] })
   sale.edits++
   if (before && before !== contents(draft())) draft().isAltered = true
   slot.save()
@@ -212,7 +214,8 @@ export function setMember(member, cardNo = null) {
   if (account !== draft().account && draft().received.some(({ key }) => key)) return warn(HAS_RECEIVED)
   if (!member) forgetCode()
   edit(data => {
-    if (account !== data.account) Object.assign(data, { account, stored: null, points: 0, extras: [], coupons: [] })
+    if (account !== data.account)
+      Object.assign(data, { account, stored: null, points: 0, extras: [], declined: [], coupons: [] })
     Object.assign(sale, { unknownCodes: [], wasOutOfReach: false })
     Object.assign(sale, { member, cardNo, hasFailedSearch: false, tender: null, isPaying: sale.isPaying && hasItems() })
   })
