@@ -414,10 +414,9 @@ export async function needPin(orders) {
   return Boolean(quote.pin_required)
 }
 
-/* Submits the draft's own order, with as many tries at the PIN as the host allows. `proof.pin` is the PIN that the
- * customer has entered for the visit. A member code is tried first. */
-async function submit(head, proof) {
-  const { order } = slot
+/* Submits the draft's own order, with as many tries at the PIN as the host allows. A member code is tried first. */
+async function submit(head) {
+  const [{ order }, { proof }] = [slot, sale]
   const body = { ...head.body, ...payment(head) }
   const { data } = order
   let needsPin = needsProof(head) && Boolean(proof.pin || !codeForSale(data.account))
@@ -470,19 +469,20 @@ function recover(error, { kind, stored }) {
 /* Submits the orders in turn, each at its confirmed amounts. It stops at a refusal, and at a result that was looked
  * up, since that may be an earlier attempt's (CT1). The rest of the visit then stays in the draft. It also stops
  * before an order for which something is due, and only then resolves to true. */
-export async function book(orders, proof = {}) {
+export async function book(orders) {
   sale.isBooking = true
   try {
     for (const [at, head] of orders.entries()) {
       const { order } = slot
       sale.plan = planOf(orders.slice(at))
       if (head.due !== 0) return true
-      await submit(head, proof).catch(error => Promise.reject(recover(refusal(error), head)))
+      await submit(head).catch(error => Promise.reject(recover(refusal(error), head)))
       const rest = slot.order === order && order.result && !order.result.state && remainder()
       if (!rest || !(await slot.goOn(rest))) return
     }
   } finally {
     if (slot.order.phase !== 'done' && draft().earlier.length > 0) await readMember()
+    if (slot.order.phase === 'done' && !remainder()) sale.proof = {}
     sale.isBooking = false
   }
 }

@@ -94,7 +94,7 @@ async function planWith(code) {
 }
 
 /* Asks all that the orders need, and then charges. Resolves to the payment, or to undefined if none was made. */
-async function begin(code, proof) {
+async function begin(code) {
   if (mayBeLabel(code) && (await readLabel(code).catch(() => null))) throw LABEL
   const { orders } = await planWith(code)
   const [data, { edits }] = [draft(), sale]
@@ -103,13 +103,14 @@ async function begin(code, proof) {
   const firstUnpaid = amount < next.due ? next : later
   const toBook = firstUnpaid ? orders.slice(0, orders.indexOf(firstUnpaid)) : orders
   if (!(await areMeantAgain(toBook))) return undefined
-  if (await needPin(toBook)) {
+  if (!sale.proof.pin && (await needPin(toBook))) {
+    const { proof } = sale
     proof.pin = await askPin()
     if (!proof.pin) return undefined
   }
   if (draft() !== data || sale.edits !== edits) throw CHANGED
   if (next !== orders[0]) {
-    if (!(await book(orders, proof))) return undefined
+    if (!(await book(orders))) return undefined
     sale.tender = walletOf(code)
   }
   const [head] = (await presentPlan()).orders
@@ -125,10 +126,10 @@ function endEntry() {
   Object.assign(sale, { tender: null, hasPaymentCode: false })
 }
 
-async function complete(proof) {
+async function complete() {
   endEntry()
   const plan = await presentPlan()
-  if (plan.orders[0].due === 0) await book(plan.orders, proof)
+  if (plan.orders[0].due === 0) await book(plan.orders)
 }
 
 /* The gateway does not know the code, so it may be the card of a chain whose numbers look like payment codes. */
@@ -138,13 +139,12 @@ async function tryAsCard(text) {
 }
 
 export async function payByCode(code) {
-  const proof = {}
   entry.isCharging = true
-  const payment = await attempt(() => begin(code, proof)).finally(() => (entry.isCharging = false))
+  const payment = await attempt(() => begin(code)).finally(() => (entry.isCharging = false))
   if (!slot.order.payments.some(isUnused) || sale.plan?.due !== 0) sale.hasPaymentCode = true
   if (!payment) return beep()
   if (payment.reason === 'code_invalid' && !sale.cardNo) tryAsCard(code).catch(refusal)
-  if (await isPaidInTheEnd(slot, payment)) await attempt(() => complete(proof))
+  if (await isPaidInTheEnd(slot, payment)) await attempt(complete)
 }
 
 const isRiskTaken = payment =>

@@ -178,8 +178,22 @@ function Tenders() {
       ${due > 0 && html`<b>${money(due)}</b>`}
     </p>
     <div class="tenders">${TENDERS.map(tender)}</div>
-    <${ScanHint} />
+    <${NextScan} />
   </div>`
+}
+
+/* A scan pays one order, which may be less than all that is due. */
+function NextScan() {
+  const [next, later] = sale.plan.orders.filter(({ due }) => due > 0)
+  if (!later || wallets().length === 0 || sale.tender === 'cash') return html`<${ScanHint} />`
+  if (entry.amount) return null
+  const [title, amount] = [titleOf(next), money(next.due)]
+  return html`<p class="banner limited next-scan" role="status">
+    ${t(
+      `每项扫一次付款码。下一次扫码收 ${amount}：${title}`,
+      `Each order needs a scan. The next one charges ${amount}: ${title}`,
+    )}
+  </p>`
 }
 
 export const roundingInWords = fen => (fen > 0 ? t(`（抹零 ${money(fen)}）`, ` (${money(fen)} rounded off)`) : '')

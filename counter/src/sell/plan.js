@@ -134,11 +134,18 @@ export function planOf(orders) {
   }
 }
 
+/* What the balance shall pay for these orders' packages. A membership is booked before them, but gets only the rest. */
+const keptForPackages = (orders, { paysPackages }) =>
+  orders
+    .filter(({ kind }) => paysPackages && kind === 'package')
+    .reduce((total, { price, received }) => total + Math.max(0, price - sum(received)), 0)
+
 async function makePlan(asked) {
   const orders = []
-  for (const one of asked.orders) {
+  for (const [at, one] of asked.orders.entries()) {
     const order = { ...one, after: orders.length > 0 ? after(orders) : undefined }
-    const limit = asked.limit - planOf(orders).stored
+    const kept = one.kind === 'package' ? 0 : keptForPackages(asked.orders.slice(at), asked)
+    const limit = Math.max(0, asked.limit - planOf(orders).stored - kept)
     orders.push({ ...order, ...(await PLANNERS[order.kind](order, { ...asked, limit })) })
   }
   return planOf(orders)
@@ -217,7 +224,7 @@ watch(
 
 watch(
   () => sale.isPaying,
-  () => (sale.shown = null),
+  isPaying => Object.assign(sale, { shown: null }, !isPaying && { proof: {} }),
 )
 
 watch(isHostDown, isDown => !isDown && sale.error?.code === 'unreachable' && replan())

@@ -73,6 +73,7 @@ export const slot = createSlot({
 const unsaved = () => ({
   member: null,
   cardNo: null,
+  proof: {},
   unknownCodes: [],
   wasOutOfReach: false,
   searches: [],
@@ -91,6 +92,7 @@ const unsaved = () => ({
 /* What only this page knows of the sale.
  *
  *   cardNo            stays in the page's memory (CT5)
+ *   proof             has the `pin` that the customer has entered, until Payment is left or the visit is paid
  *   unknownCodes      the codes that an offline store has not found; each may be another store's card
  *   wasOutOfReach     the host has refused the sale because it could not reach the card's value or PIN
  *   searches          the numbers of the searches that may still change the member
@@ -216,7 +218,7 @@ export function setMember(member, cardNo = null) {
   edit(data => {
     if (account !== data.account)
       Object.assign(data, { account, stored: null, points: 0, extras: [], declined: [], coupons: [] })
-    Object.assign(sale, { unknownCodes: [], wasOutOfReach: false })
+    Object.assign(sale, { unknownCodes: [], wasOutOfReach: false, proof: {} })
     Object.assign(sale, { member, cardNo, hasFailedSearch: false, tender: null, isPaying: sale.isPaying && hasItems() })
   })
 }
@@ -260,14 +262,14 @@ function customer() {
 /* What an order of the visit and its quote have in common. */
 export const bodyOf = order => ({ ...customer(), ...(order.kind === 'goods' ? goods(order.lines) : fieldsOf(order)) })
 
-// The visit's next order keeps the member and the card.
+// The visit's next order keeps the member, the card and the PIN.
 watch(
   () => slot.order,
   ({ data }, { result }) => {
     const isNext = result?.txn && data.earlier.at(-1)?.txn === result.txn
-    const { member, cardNo, isBooking } = sale
+    const { member, cardNo, proof, isBooking } = sale
     if (!isNext) forgetCode()
-    Object.assign(sale, unsaved(), isNext && { member, cardNo, isBooking, isPaying: true })
+    Object.assign(sale, unsaved(), isNext && { member, cardNo, proof, isBooking, isPaying: true })
   },
   { flush: 'sync' },
 )
@@ -288,7 +290,7 @@ watch(
 // A draft that comes from the host names its account, but not its card.
 watch([() => slot.order, () => draft().account], () => {
   if (draft().account === sale.member?.account) return
-  Object.assign(sale, { member: null, cardNo: null })
+  Object.assign(sale, { member: null, cardNo: null, proof: {} })
   readMember()
 })
 

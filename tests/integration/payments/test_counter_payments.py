@@ -259,6 +259,50 @@ class CounterPayments(PageCase):
         self.assertEqual((self.kept(), page.texts(".paid .banner")), ([15000, 10000], []))
         self.next_sale()
 
+    @pytest.mark.slow
+    def test_the_balance_pays_the_package_first_and_payment_names_the_next_scan(self):
+        page, card = self.page, self.member(16000, pin=CARD_PIN)
+        self.ring_up(card, POT)
+        for name in ("Gold month", "Ten teas"):
+            page.press("F9")
+            page.click(name, "dialog b")
+        self.step(" ", "F7")
+        page.see("The next one charges ¥15.00: Gold month", ".next-scan")
+        self.look("next-scan")
+
+        self.scan_code()
+        page.see("Card's PIN", "dialog")
+        page.press(CARD_PIN, "Enter")
+        page.see("¥100.00", ".due")
+        self.scan_code()
+
+        self.assertEqual([one[:2] for one in self.booked()],
+                         [("stored_value", 1000), ("wechat", 1500), ("stored_value", 15000), ("wechat", 10000)])
+        self.next_sale()
+
+    def test_several_scans_need_one_pin(self):
+        page, card = self.page, self.member(500, pin=CARD_PIN)
+        self.till("POST top-ups", {"order_no": "P" + card, "card_no": card, "package": "teas", "paid": 15000,
+                                   "tender": "cash"})
+        self.ring_up(card, TEA)
+        for name in ("Gold month", "Ten teas"):
+            page.press("F9")
+            page.click(name, "dialog h3:last-of-type ~ button b")
+        self.step(" ")
+        self.scan_code()
+        page.see("First choose whether the package pays", ".refusal")
+        self.step("Enter")
+
+        self.scan_code()
+        page.see("Card's PIN", "dialog")
+        page.press(CARD_PIN, "Enter")
+        page.see("¥150.00", ".due")
+        self.scan_code()
+
+        self.assertEqual([one[:2] for one in self.booked()],
+                         [("stored_value", 500), ("wechat", 2000), ("wechat", 15000), ("stored_value", 2000)])
+        self.next_sale()
+
     def test_one_scan_pays_a_membership_although_the_balance_could(self):
         self.page.scan(self.member())
         self.page.see("陈思雨")
