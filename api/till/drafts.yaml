@@ -147,6 +147,10 @@ paths:
           in: query
           description: The cashier has seen that the order succeeded.
           schema: {type: boolean, default: false}
+        - name: asked
+          in: query
+          description: The fen that the customer was asked for. The staff log gets them if no order has arrived.
+          schema: {type: integer, format: int64, minimum: 0, maximum: 9999999999, default: 0}
       responses:
         '200':
           description: Deleted

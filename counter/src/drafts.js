@@ -151,6 +151,7 @@ const isCashMoved = (inWords, lane) =>
  *   collected(data)  returns the data's list of confirmed tenders, each `{id, type, amount}`, if it has one
  *   carried(data)    returns those of them that are for later orders than the draft's own
  *   ownFields(data)  returns the fields that mark a tender as one for the draft's own order
+ *   asked(data)      returns what the customer was asked to pay, if anything; the staff log has such a discard
  *   isCashList(data) whether cash has paid for a list of orders, of which the draft does not say which are booked */
 export function createSlot({
   verb,
@@ -162,6 +163,7 @@ export function createSlot({
   collected = () => [],
   carried = () => [],
   ownFields = () => ({}),
+  asked = () => 0,
   isCashList = () => false,
 }) {
   const fresh = (no = randomId()) =>
@@ -176,6 +178,7 @@ export function createSlot({
       payments: [],
       isUnsaved: false,
       savedIds: [],
+      cleared: 0,
     })
   const idsOf = data => collected(data).map(({ id }) => id)
   const unsavedTenders = order =>
@@ -276,7 +279,7 @@ export function createSlot({
     const wanted = callOf(order.data).verb
     order.isUnsaved = false
     try {
-      if (order.rev > 0 && order.verb !== wanted && !(await renumber(order))) return
+      if (order.rev > 0 && (order.verb !== wanted || order.cleared) && !(await renumber(order))) return
       order.verb = wanted
       const body = { rev: order.rev, verb: wanted, sent: order.sent, held, data }
       const draft = await call('PUT', `/drafts/${order.no}`, body, options)
@@ -296,8 +299,10 @@ export function createSlot({
   }
 
   async function remove(order, isPaid) {
+    const more = (isPaid ? '&paid=true' : '') + (order.cleared ? `&asked=${order.cleared}` : '')
     try {
-      if (order.rev > 0) await call('DELETE', `/drafts/${order.no}?rev=${order.rev}${isPaid ? '&paid=true' : ''}`)
+      if (order.rev > 0) await call('DELETE', `/drafts/${order.no}?rev=${order.rev}${more}`)
+      order.cleared = 0
     } catch (error) {
       if (error.code !== 'not_found') throw error
     }
@@ -324,7 +329,7 @@ export function createSlot({
     return order.phase !== 'done'
   }
 
-  /* A draft keeps its verb (CT1). So data that needs another verb moves to a new draft. */
+  /* A draft keeps its verb (CT1). So data that needs another verb moves to a new draft, and so does a cleared one. */
   async function renumber(order) {
     if (!(await abandon(order))) return false
     Object.assign(order, { no: numberAfter(order.no), sent: order.phase !== 'open' })
@@ -452,14 +457,20 @@ export function createSlot({
       try {
         if (order.isUnsaved) await put(order) // a lost answer may have left `rev` behind
         if (order.phase === 'done') return
+        order.cleared = asked(order.data)
         if (await abandon(order)) leave(order)
       } catch (error) {
+        order.cleared = 0
         if (!error.draft) throw error
         await adopt(order, error.draft)
         if (order.phase !== 'done') throw CHANGED
       }
     })
   }
+
+  /* The cashier has taken everything out of an order for which `fen` were asked. Its next save discards the draft, and
+   * begins another. */
+  slot.noteCleared = fen => (slot.order.cleared ||= fen)
 
   slot.hold = () => {
     const { order } = slot

@@ -14,7 +14,10 @@ const FIRST_ROWS = 10
 
 const nameOf = (event, field) => event[`${field}_name`] ?? event[field]
 
-const detailOf = ({ kind, detail }) => (kind === 'approved' ? word('approved_for', detail) : detail)
+function detailOf({ kind, detail }) {
+  if (kind === 'order_cleared') return `¥${detail}`
+  return kind === 'approved' ? word('approved_for', detail) : detail
+}
 
 function details(event) {
   const [colleague, approver] = [nameOf(event, 'colleague'), nameOf(event, 'approved_by')]

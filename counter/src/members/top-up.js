@@ -50,6 +50,7 @@ export const slot = createSlot({
   blank: () => ({ account: null, isInSale: false, isDeposit: false, received: [], payable: null, staff: null }),
   isBlank: data => !data.account,
   collected: data => data.received,
+  asked: data => data.payable,
 })
 
 const unsaved = () => ({

@@ -41,6 +41,7 @@ export const HAS_RECEIVED = mistake(
  *              `key` names the extra that it pays, and those of the goods have none
  *   note       a few words that tell this order from others
  *   missed     the scans that have added nothing (missed.js)
+ *   asked      the highest total that Payment has shown
  *   payable    the price of the last attempt
  *   isAltered  what is sold, or to whom, has changed since an attempt */
 const blank = () => ({
@@ -56,6 +57,7 @@ const blank = () => ({
   received: [],
   note: '',
   missed: [],
+  asked: 0,
   payable: null,
   isAltered: false,
 })
@@ -67,6 +69,7 @@ export const slot = createSlot({
   isBlank: data => [data.lines, data.extras, data.earlier, data.received].every(list => list.length === 0),
   collected: data => data.received,
   carried: data => data.received.filter(({ key }) => key !== data.extras[0]?.key),
+  asked: data => data.asked,
   ownFields: data => ({ key: data.extras[0]?.key }),
 })
 
@@ -165,6 +168,7 @@ export function remainder() {
     ...left,
     stored: data.stored && Math.max(0, data.stored - spent),
     earlier: outcomes(),
+    asked: 0,
     payable: null,
     isAltered: false,
   }
@@ -186,6 +190,11 @@ export function edit(change) {
   change(draft())
   // The next article may be another customer's.
   if (hadItems && !hasItems()) Object.assign(draft(), { discount: null, note: '', declined: [] })
+  // A draft with money stays, because a new one would void its payments.
+  if (!hasItems() && draft().asked > 0 && draft().received.length === 0 && draft().earlier.length === 0) {
+    slot.noteCleared(draft().asked)
+    draft().asked = 0
+  }
   sale.edits++
   if (before && before !== contents(draft())) draft().isAltered = true
   slot.save()
@@ -272,6 +281,15 @@ watch(
     Object.assign(sale, unsaved(), isNext && { member, cardNo, proof, isBooking, isPaying: true })
   },
   { flush: 'sync' },
+)
+
+watch(
+  () => sale.isPaying && !sale.isBooking && hasItems() && slot.order.phase === 'open' && sale.plan?.payable,
+  payable => {
+    if (!(payable > draft().asked)) return
+    draft().asked = payable
+    slot.save()
+  },
 )
 
 // Payment shows each store payment that appears, also that of a resumed draft.

@@ -399,6 +399,25 @@ class Page(PageCase):
 
         self.assertEqual((self.sales(card), self.drafts()), ([[("stored_value", 2000)]], []))
 
+    @pytest.mark.slow
+    def test_the_staff_log_has_the_orders_that_are_cleared_after_payment(self):
+        page, query = self.page, "SELECT split_part(detail, ' ', 1) FROM trib.staff_event WHERE kind = 'order_cleared'"
+        query += f" AND staff = '2' AND at > '{self.chain.sql('SELECT now()')[0][0]}' ORDER BY id"
+        page.scan(CUP)
+        self.discard()
+
+        for codes, clear in (([TEA], lambda: (page.reload(), self.discard())),
+                             ([TEA, TEA], lambda: page.press("Escape", "Delete"))):
+            for code in codes:
+                page.scan(code)
+            page.settle()
+            page.press(" ")
+            wait_until(lambda: [one for one in self.drafts() if one["data"]["order"]["asked"]])
+            clear()
+            page.settle()
+
+        wait_until(lambda: self.chain.sql(query) == [["20.00"], ["40.00"]])
+
     def test_a_discarded_order_is_never_charged(self):
         page, card = self.page, self.member()
         self.to_payment(card)

@@ -274,7 +274,19 @@ static void note_unused(void *has_unused, const struct store_payment *p)
 	*(bool *)has_unused |= payment_is_unused(p);
 }
 
-static void delete_draft(struct call *call, const struct found_draft *d, bool has_order)
+/* Logs that the employee gives up an order for which Payment has asked for `fen`. */
+static void log_cleared(struct call *call, int64_t fen)
+{
+	char detail[ORDER_NO_MAX + 1];
+	const struct counter_act act = { .kind = "order_cleared", .detail = detail };
+
+	snprintf(detail, sizeof(detail), "%lld.%02d %.40s", (long long)(fen / 100),
+		 (int)(fen % 100), call->match.arg[0]);
+	counter_commit_act(call, &act);
+}
+
+static void delete_draft(struct call *call, const struct found_draft *d, bool has_order,
+			 int64_t asked)
 {
 	struct store *s = call->store;
 	const char *order_no = call->match.arg[0];
@@ -286,6 +298,8 @@ static void delete_draft(struct call *call, const struct found_draft *d, bool ha
 	bool has_unused = false;
 	int r;
 
+	if (!has_order && asked > 0)
+		log_cleared(call, asked);
 	journal_each_payment(s->journal, order_no, note_unused, &has_unused);
 	if (is_logged)
 		log_event(LOG_LEVEL_INFO, "draft_discarded",
@@ -311,6 +325,7 @@ void handle_draft_delete(struct call *call)
 	struct store *s = call->store;
 	const char *order_no = call->match.arg[0], *paid = http_query(call->http, "paid");
 	int64_t rev = call_query_int(call, "rev", 1, REV_MAX, -1);
+	int64_t asked = call_query_int(call, "asked", 0, SALE_SUM_MAX, 0);
 	const struct found_draft d = find_draft(call);
 	struct order_state state = state_of(s, order_no, d.verb);
 
@@ -318,6 +333,8 @@ void handle_draft_delete(struct call *call)
 		return;
 	if (rev < 0) {
 		call_query_refuse(call, "rev", 1, REV_MAX);
+	} else if (asked < 0) {
+		call_query_refuse(call, "asked", 0, SALE_SUM_MAX);
 	} else if (d.rev == 0) {
 		answer_error(s, call->http, CODE_NOT_FOUND, NULL, NULL);
 	} else if (rev != d.rev) {
@@ -326,6 +343,6 @@ void handle_draft_delete(struct call *call)
 		   (paid == NULL || strcmp(paid, "true") != 0)) {
 		refuse_with_draft(call, CODE_DRAFT_PAID);
 	} else {
-		delete_draft(call, &d, state.seq != 0 || state.is_queued);
+		delete_draft(call, &d, state.seq != 0 || state.is_queued, asked);
 	}
 }
