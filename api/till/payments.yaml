@@ -150,6 +150,54 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '429': {$ref: '#/components/responses/RateLimited'}
 
+  /v1/payments/{payment_ref}:
+    get:
+      operationId: getPayment
+      tags: [Money]
+      summary: A payment by its number
+      description: The customer's wallet shows this number as 商户单号. A used payment has its order's `txn`.
+      security: [{lane: []}, {admin: []}, {counter: []}]
+      parameters:
+        - name: payment_ref
+          in: path
+          required: true
+          description: The payment's number.
+          schema: {type: string, maxLength: 64}
+          example: SP00000073F9A0C41D27B8E65A1C4
+      responses:
+        '200':
+          description: The payment
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Payment'}
+              examples:
+                example:
+                  summary: The payment
+                  value:
+                    payment_ref: SP00000073F9A0C41D27B8E65A1C4
+                    order_no: S-481
+                    verb: sale
+                    amount: 10000
+                    tender: wechat
+                    state: used
+                    reason: null
+                    ended: false
+                    lane: 1
+                    operator: null
+                    created_at: '2026-11-22T18:30:05.120+08:00'
+                    txn: '0101-1-57'
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: This host has no such payment.
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ErrorNotFound'}
+              examples: {not_found: {$ref: '#/components/examples/not_found'}}
+        '429': {$ref: '#/components/responses/RateLimited'}
+
   /v1/payments/{payment_ref}/void:
     post:
       operationId: voidPayment

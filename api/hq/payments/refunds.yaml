@@ -193,6 +193,45 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
+  /v1/crm/payer-refunds:
+    get:
+      operationId: showPayerRefunds
+      tags: [Finance]
+      summary: Show a counter the receipt and the refunds of a store payment
+      description: >-
+        Of another store's payment, a counter gets only the refunds that its own store has made. A user gets nothing,
+        and calls `listGatewayRefunds` instead.
+      x-rights: [stores]
+      x-flags: [regional]
+      x-counter: any
+      x-crm-statement: show_payer_refunds
+      parameters:
+        - {name: payment_ref, in: query, required: true, schema: {type: string, minLength: 1, maxLength: 64}}
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [txn, refunds]
+                properties:
+                  txn: {type: [string, 'null'], description: Of the order that uses the payment.}
+                  refunds:
+                    type: array
+                    items:
+                      type: object
+                      description: The members are those of `GatewayRefund`.
+                      required: [txn, gateway, amount, state, reason]
+                      properties:
+                        txn: {type: [string, 'null']}
+                        gateway: {type: string}
+                        amount: {type: integer}
+                        state: {type: string}
+                        reason: {type: [string, 'null']}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
   /v1/crm/refunds/decide:
     post:
       operationId: decideGatewayRefunds

@@ -8,6 +8,7 @@ import { qtyInWords } from '../parts/weight.js'
 import { health, staffName } from '../session.js'
 import { codesOf, count, html, money, pieces, t, word } from '../shared.js'
 import { canCancel, cancel, enterAmount, refund } from './actions.js'
+import { PayerRefunds } from './payer.js'
 import { Payout, figuresOf } from './payout.js'
 import { reprint } from './printing.js'
 import {
@@ -140,11 +141,18 @@ function Facts({ receipt }) {
     receipt.staff && !receipt.lines?.length && [t('员工', 'Employee'), creditInWords(receipt)],
     receipt.restock === false && [t('商品', 'Goods'), t('未退回库存', 'Not restocked')],
     first && [t('有效期', 'Period'), `${first} – ${last}`],
-    receipt.refunded > 0 && [t('已退款', 'Refunded so far'), money(receipt.refunded), 'off'],
+    receipt.refunded > 0 && [t('已办退款', 'Refunded so far'), money(receipt.refunded), 'off'],
     receipt.of && [t('原小票', 'Original receipt'), link(receipt.of)],
     receipt.cancel_txn && [t('已撤销', 'Cancelled by'), link(receipt.cancel_txn)],
   ]
   return html`<dl class="figures">${figuresOf(figures)}</dl>`
+}
+
+function ToPayer({ receipt: { txn, tenders, refunded, state, elsewhere } }) {
+  const returned = tenders.filter(one => one.refunded_to_payer)
+  if (returned.length > 0) return html`<${PayerRefunds} tenders=${returned} txn=${txn} />`
+  const mayHaveRefund = refunded > 0 || state === 'cancelled' || elsewhere
+  return mayHaveRefund ? html`<${PayerRefunds} tenders=${tenders} stage=${refunded} />` : null
 }
 
 function allInWords() {
@@ -264,6 +272,7 @@ export function Receipt() {
     <${Head} receipt=${receipt} />
     <div class="details" tabindex="0" role="group" aria-label=${t('明细', 'Details')}>
       <${Facts} receipt=${receipt} />
+      <${ToPayer} receipt=${receipt} />
       ${lines.length > 0 && mayRefund() && html`<p class="hint">${t('退哪些？', 'What comes back?')}</p>`}
       <ul class="lines">
         ${lines.map((line, at) => html`<${Line} line=${line} at=${at} />`)}

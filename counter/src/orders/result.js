@@ -9,6 +9,7 @@ import { valueOf } from '../sell/sale.js'
 import { may } from '../session.js'
 import { count, html, money, t } from '../shared.js'
 import { dismiss, exchange } from './actions.js'
+import { PayerRefunds } from './payer.js'
 import { Payout } from './payout.js'
 import { printResult } from './printing.js'
 import { draft, opened, slot } from './refund.js'
@@ -35,6 +36,7 @@ function Done() {
     <h2 role="status">${opened.cancelled ? t('已撤销', 'Cancelled') : t('退款成功', 'Refunded')}</h2>
     ${amount !== undefined && !isUses && html`<p class="figure">${money(amount)}</p>`}
     <${Payout} of=${answer} />
+    <${PayerRefunds} tenders=${answer.refunded_to_payer ?? []} txn=${txn} />
     <dl class="figures">
       ${isUses && html`<${Figure} name=${t('剩余次数', 'Uses left')} value=${count(left)} />`}
       ${!isWalkIn && html`<${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />`}

@@ -6,10 +6,12 @@ import { TopBar } from '../parts/frame.js'
 import { clearNotice, warn, warnOfScan } from '../parts/notice.js'
 import { SearchField, isTxn, searchInput } from '../parts/search-field.js'
 import { mayBeLabel, readStoredLabel } from '../parts/weight.js'
+import { isStorePayment } from '../payments/wallets.js'
 import { isCardNumber } from '../sell/search.js'
 import { html, nextTick, onMounted, reactive, route, t, watch } from '../shared.js'
 import { List, openNext, useList } from './list.js'
 import { chooseReceipt } from './member.js'
+import { receiptOfPayment } from './payer.js'
 import { Receipt, close, receiptKeys } from './receipt.js'
 import { FINISH_FIRST, addQty, chosenQty, isAtResult, open, opened, returnable, step } from './refund.js'
 import { Result, resultKeys } from './result.js'
@@ -35,6 +37,12 @@ function returnArticle(article, label) {
     )
 }
 
+function txnOf(text, isTyped) {
+  const number = text.replace(/\s/g, '').toUpperCase()
+  if (isStorePayment({ payment_ref: number })) return receiptOfPayment(number)
+  return isTxn(text) ? text : chooseReceipt(text, isTyped)
+}
+
 async function take(text, isTyped) {
   const article = !(isTyped && /^\d{4}$/.test(text)) && articleOfCode(text)
   clearNotice()
@@ -46,7 +54,7 @@ async function take(text, isTyped) {
     )
     if (label) return returnArticle(articleOfSku(label.sku), label)
   }
-  const txn = isTxn(text) ? text : await chooseReceipt(text, isTyped)
+  const txn = await txnOf(text, isTyped)
   if (txn) await open(txn)
 }
 
@@ -83,7 +91,7 @@ export const Orders = {
     watch([() => opened.line, () => opened.quote], () => nextTick(showLine)) // a quote leaves the lines less room
     onMounted(focus)
 
-    const hint = () => t('扫小票或会员卡，或输入小票号、手机号', 'Scan, or type a receipt, phone or card')
+    const hint = () => t('扫码，或输入小票号、商户单号、手机号', 'Scan, or type a receipt, payment, phone or card')
     return () => html`<main class=${['screen orders', { 'at-receipt': opened.txn, 'at-result': isAtResult() }]}>
       <${TopBar} start=${html`<${SearchField} search=${search} submit=${submit} hint=${hint()} />`} />
       <h1 class="unseen">${t('订单', 'Orders')}</h1>

@@ -1,6 +1,6 @@
 // What to call an order, its customer and its tenders. An order is a row of the day's list, or a receipt.
 import { articleName, articleOfSku, catalog } from '../catalog.js'
-import { tenderName } from '../payments/wallets.js'
+import { isStorePayment, tenderName } from '../payments/wallets.js'
 import { count, money, said, t, word } from '../shared.js'
 
 /* A code of the kind `order` in api/words.json. */
@@ -38,8 +38,10 @@ export function subjectName({ package: sold, membership, item, item_name: name }
   return item && articleName(articleOfSku(item))
 }
 
-export function stateInWords({ state, refunded, amount, verb }) {
+export function stateInWords({ state, refunded, amount, verb, tenders }) {
   if (state === 'cancelled') return word('order_state', state)
   if (refunded === 0) return ''
-  return verb === 'sale' && refunded < amount ? t('部分退款', 'Partly refunded') : t('已退款', 'Refunded')
+  if (verb === 'sale' && refunded < amount) return t('部分退款', 'Partly refunded')
+  // Only the receipt asks HQ whether the payer has the money.
+  return tenders.some(isStorePayment) ? t('已办退款', 'Refund booked') : t('已退款', 'Refunded')
 }

@@ -229,6 +229,7 @@ enum who {
 	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                       \
 	X("POST", "/v1/payments", WHO_PAYMENT, handle_payment_charge)          \
 	X("GET", "/v1/payments", WHO_READER, handle_payments)                  \
+	X("GET", "/v1/payments/{}", WHO_READER, handle_payment)                \
 	X("POST", "/v1/payments/{}/void", WHO_PAYMENT, handle_payment_void)    \
 	X("POST", "/v1/cards", WHO_SELL, handle_cards)                         \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)               \

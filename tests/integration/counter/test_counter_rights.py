@@ -59,6 +59,7 @@ TABLE = [
     *(("POST payments", right, {"order_no": "NEW", "verb": verb, "amount": 100, "code": "13" + "0" * 16})
       for verb, right in (("sale", "sell"), ("top_up", "top_up"))),
     ("GET payments", SERVING, None),
+    ("GET payments/{}", SERVING, None, "SP0"),
     ("POST payments/{}/void", SERVING, {}, "SP0"),
     ("GET queued-orders", SERVING, None),
     ("POST queued-orders/{}/settle", "manage", {"write_off": True}, "NEW"),

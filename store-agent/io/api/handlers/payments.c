@@ -143,6 +143,17 @@ void handle_payments(struct call *call)
 	answer_text(s, call->http, 200, w);
 }
 
+void handle_payment(struct call *call)
+{
+	struct store_payment p;
+
+	turn_end(call->store); /* as above */
+	if (journal_read_payment(call->store->journal, call->match.arg[0], &p))
+		answer_payment(call->store, call->http, &p);
+	else
+		answer_error(call->store, call->http, CODE_NOT_FOUND, NULL, NULL);
+}
+
 static void void_payment(struct call *call, struct store_payment *p)
 {
 	struct store *s = call->store;
