@@ -1,6 +1,6 @@
 // Says what a receipt or a slip shows, as rows for paper.js. The figures are those of the host's answers.
 import { clock } from '../api.js'
-import { catalog, lineName, nameOf } from '../catalog.js'
+import { articleOfSku, catalog, lineName, nameOf } from '../catalog.js'
 import { creditedNames } from '../parts/staff.js'
 import { sumsByName, tenderName } from '../payments/wallets.js'
 import { isQueued, queuedRows } from '../queued/words.js'
@@ -29,6 +29,21 @@ function lineRow({ sku, sku_name, line, qty, unit, option, amount, included, ...
   return [words.filter(Boolean).join(' '), plain(amount)]
 }
 
+/* A line has only its amount, which was rounded. So a known price is preferred if it gives that amount. */
+function unitPrice({ sku, qty, unit, price, amount, included }) {
+  const paid = qty - (included?.pieces ?? 0) * 1000
+  const fits = one => Math.abs(one * paid - amount * 1000) <= (unit ? Math.max(500, one) : 0)
+  return paid > 0 ? ([price, articleOfSku(sku).price].find(fits) ?? Math.round((amount * 1000) / paid)) : 0
+}
+
+/* The amount of a single piece is its price. */
+function soldRows(line, at) {
+  const { qty, unit } = line
+  const price = qty && (unit || qty !== 1000) && unitPrice(line)
+  const words = `${t('单价', 'Unit price')} ${plain(price || 0)}${unit ? `/${unit}` : ''}`
+  return [lineRow(line, at), price > 0 && [words, '', 'indented']]
+}
+
 function packageRows({ package: id, item_name, uses, uses_left: left, last_day: lastDay }) {
   if (!id) return []
   return [
@@ -51,7 +66,7 @@ function saleRows(sale) {
   if (sale.package) return [heading(t('次卡核销', 'Package used')), ...packageRows(sale), ...served, servedBy]
   const listed = line => ({ ...line, amount: line.amount ?? line.net + sum(line.discounts) })
   return [
-    ...lines.map(listed).map(lineRow),
+    ...lines.map(listed).flatMap(soldRows),
     !membership && lines.length === 0 && [t('消费', 'Purchase'), plain(sale.list_amount)],
     membership && [
       offerName(catalog.value.memberships, membership.membership, sale.item_name),

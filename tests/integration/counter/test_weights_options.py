@@ -274,7 +274,8 @@ class Page(PageCase):
 
         receipt, = self.pay("62.40")
 
-        self.assertIn("Apples 2 kg|27.92|Apples 1.235 kg|17.24|Apples 1.235 kg|17.24", receipt)
+        self.assertIn("Apples 2 kg|27.92|Unit price 13.96/kg" + "|Apples 1.235 kg|17.24|Unit price 13.96/kg" * 2,
+                      receipt)
         self.open_receipt(receipt)
         page.press("+")
         page.see("Weight (kg)", "dialog")
