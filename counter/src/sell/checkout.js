@@ -174,6 +174,17 @@ async function takeReference(text) {
   sale.hasPaymentCode = false
 }
 
+const whatToCheck = ({ type }) =>
+  type === 'cash'
+    ? t(
+        '刚才扫的付款码没有扣款。顾客不是付现金的，请返回改选支付方式；否则请核对已收到：',
+        'The payment code has charged nothing. Go back unless the customer pays cash, and check that you have:',
+      )
+    : t(
+        '刚才扫的付款码没有扣款。请在收款终端或收款码上收款，并核对到账：',
+        'The payment code has charged nothing. Collect on the terminal or QR stand, and check that you have:',
+      )
+
 /* A cashier may think that each scan of a payment code has charged it. If not, Enter alone confirms no tender. */
 export const hasArrived = tender =>
   ask({
@@ -181,12 +192,7 @@ export const hasArrived = tender =>
     action: () => t('已到账', 'Yes, it has arrived'),
     isRisky: true,
     body: () => html`<div class="stack">
-      <p>
-        ${t(
-          '刚才扫的付款码没有扣款。请在收款终端或收款码上收款，并核对到账：',
-          'The payment code has charged nothing. Collect on the terminal or QR stand, and check that you have:',
-        )}
-      </p>
+      <p>${whatToCheck(tender)}</p>
       <p class="banner limited"><b>${tendersInWords([tender])}</b></p>
     </div>`,
   })

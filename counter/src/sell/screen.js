@@ -64,7 +64,8 @@ function pay() {
 }
 
 function noteRefusedScan(text) {
-  if (mayBePaymentCode(text) && !isSpent(text)) sale.hasPaymentCode = true
+  const isLabel = mayBeLabel(text) && step() === 'cart'
+  if (mayBePaymentCode(text) && !isSpent(text) && !isLabel) sale.hasPaymentCode = true
   if (isPaymentCode(text) && !mayBeLabel(text)) beep()
   else noteMissed(slot, text)
 }

@@ -304,6 +304,15 @@ class Page(PageCase):
         self.assertEqual([one["qty"] for one in booked["lines"]], [7163])
         self.next_sale()
 
+    def test_cash_after_a_misread_label_needs_no_confirmation(self):
+        self.page.scan(LABEL[:-1] + "0")
+        self.page.see("check digit", ".notice")
+        self.page.scan(LABEL)
+
+        self.pay("17.24")
+
+        self.next_sale()
+
     def test_a_marked_down_pack_does_not_return_a_dearer_one_of_its_weight(self):
         cheaper = label("26 10001 01480 01235")
         sale = self.till("POST sales", {"order_no": self.number("S"), "walk_in": True,
