@@ -70,6 +70,8 @@ export const clock = time => time.slice(11, 16)
 
 const FIELD_CODES = ['bad_value', 'missing_field', 'unknown_field']
 
+const asSentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`
+
 /* Only a wrong field needs its detail. The messages of other errors are written for the cashier. */
 export function errorInWords(error) {
   const { code, param, message, tries_left: tries, locked_until: until } = error
@@ -80,7 +82,9 @@ export function errorInWords(error) {
     )
   if (tries) return t(`密码错误，还可以试 ${tries} 次。`, `Wrong PIN. Tries left: ${tries}.`)
   if (code === 'transfer_refused') return t(`无法转卡：${error.detail_zh}。`, `No transfer: ${error.detail}.`)
-  if (param && error.detail && FIELD_CODES.includes(code))
-    return said(message) + t(`（${param}：${error.detail_zh}）`, ` (${param}: ${error.detail})`)
-  return said(message)
+  if (!param || !error.detail || !FIELD_CODES.includes(code)) return said(message)
+  // A detail that says what a field must be needs that field's name. Any other is the reason for a refusal.
+  if (code === 'bad_value' && !/^(must|is|has|does) /.test(error.detail))
+    return t(`${error.detail_zh}。`, asSentence(error.detail))
+  return said(message) + t(`（${param}：${error.detail_zh}）`, ` (${param}: ${error.detail})`)
 }
