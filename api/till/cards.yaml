@@ -102,8 +102,8 @@ paths:
       description: >-
         It is a POST, so that no number appears in a URL. Finds what this store knows, and by `card_no` or `phone` every
         account of the chain while the link is up. Names of other stores' members are masked, and shown only in a search
-        by `phone`. A blocked card is found too. In a search by `card_no`, an online store first asks HQ what other
-        holders have.
+        by `phone` or `account`. A blocked card is found too. In a search by `card_no`, an online store first asks HQ
+        what other holders have.
       security: [{lane: []}, {admin: []}, {counter: []}]
       parameters: [{$ref: '#/components/parameters/CacheControl'}]
       requestBody:
@@ -262,7 +262,7 @@ components:
 
     SearchRequest:
       type: object
-      description: Exactly one of `card_no`, `phone` and `phone_last4`.
+      description: Exactly one of `card_no`, `phone`, `phone_last4` and `account`.
       minProperties: 1
       maxProperties: 2
       properties:
@@ -274,5 +274,9 @@ components:
           maxLength: 4
           pattern: ^[0-9]{4}$
           description: The last four digits of the phone number.
+        account:
+          type: string
+          maxLength: 64
+          description: Only at a counter, and for an account that the store knows. HQ adds the member's masked name.
         operator: {$ref: '#/components/schemas/Operator'}
       additionalProperties: false

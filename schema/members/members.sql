@@ -496,7 +496,11 @@ $$;
 -- searched too often, or if the want `asked` was answered before. Opens the exception `phones_searched` at half of
 -- either quota. A search that finds only the store's own members is not counted in full. enable_seqscan and `no + 0`
 -- make the planner use the index on `phone`.
-CREATE OR REPLACE FUNCTION trib.search_phone(node integer, asked bigint, at_lane bigint, who text, hash bytea)
+--
+-- With `named` in place of `hash`, it returns that account. This reveals no number, so it is not counted in full.
+CREATE OR REPLACE FUNCTION trib.search_phone(
+	node integer, asked bigint, at_lane bigint, who text, hash bytea, named uuid
+)
 RETURNS uuid[]
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
@@ -506,8 +510,8 @@ DECLARE
 		WHERE phone = hash
 		ORDER BY no + 0 DESC
 		LIMIT 21
-	);
-	counts boolean := (
+	) || ARRAY(SELECT account FROM trib.account WHERE account = named);
+	counts boolean := named IS NULL AND (
 		SELECT coalesce(bool_or(home_store <> node), true)
 		FROM trib.account
 		WHERE account = ANY (accounts)

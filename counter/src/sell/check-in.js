@@ -8,11 +8,11 @@ import { withApproval } from '../parts/approval.js'
 import { Button } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { clearNotice } from '../parts/notice.js'
-import { health } from '../session.js'
+import { health, isOffline } from '../session.js'
 import { html, ref, t, watch, word } from '../shared.js'
 import { Figure } from './cart.js'
 import { draft, hasItems, readMember, sale, setMember, slot } from './sale.js'
-import { memberName } from './search.js'
+import { memberName, search } from './search.js'
 
 const SCAN_AGAIN = mistake(
   '刚才没有找到会员，未签到。请重新扫码。',
@@ -55,6 +55,13 @@ async function send({ account }, sku) {
   }
 }
 
+/* Only the member's home has the name. Other stores get it masked from HQ, after the check-in. */
+async function showName({ account, member: known }) {
+  const found = !known && !isOffline() && (await search({ account }).catch(refusal)).accounts?.[0]?.member
+  const shown = checkedIn.value
+  if (found && shown?.member.account === account) shown.member = { ...shown.member, member: found }
+}
+
 /* After a refusal the member stays in the order, to buy a membership or a single visit. */
 async function checkIn(sku) {
   const { member, edits } = sale
@@ -71,7 +78,7 @@ async function checkIn(sku) {
   } finally {
     sending.delete(member.account)
   }
-  await readMember()
+  await Promise.all([showName(member), readMember()])
 }
 
 const searchesEnded = () =>

@@ -26,6 +26,7 @@ struct question {
 	struct member_rows changes;
 	char *staff_events; /* owned; JSON */
 	char numbers[5][24], hashes[2][MEMBER_HASH_TEXT_BYTES]; /* parameters */
+	char account[2 * ACCOUNT_ID_BYTES + 1];
 	PGresult *rows; /* owned */
 	size_t n;
 	uint8_t accounts[MEMBER_PAGE][ACCOUNT_ID_BYTES]; /* of the first n rows */
@@ -38,6 +39,11 @@ static const char *number(struct question *q, size_t i, int64_t value)
 {
 	snprintf(q->numbers[i], sizeof(q->numbers[i]), "%lld", (long long)value);
 	return q->numbers[i];
+}
+
+static bool is_search(const Trib__V1__MemberAsk *ask)
+{
+	return ask->phone != NULL || ask->has_account;
 }
 
 /* Frees q. */
@@ -97,7 +103,9 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 		json_decref(record);
 		return false;
 	}
-	shown = q->ask->phone != NULL ? member_masked(record) : json_incref(record);
+	if (q->ask->has_account)
+		json_object_del(record, "phone");
+	shown = is_search(q->ask) ? member_masked(record) : json_incref(record);
 	account_view_facts(view, q->from, NULL, 0, &facts);
 	tier_review_on_facts_sent(q->from, &facts.m);
 	trib__v1__member_found__init(ret);
@@ -275,20 +283,27 @@ static void on_searched(struct book_op *op, int err, const char *message)
 static void search(struct question *q)
 {
 	const struct hqd *h = hq_wants.h;
+	const Trib__V1__MemberAsk *ask = q->ask;
 	char phone[MEMBER_PHONE_MAX + 1];
 
-	if (member_phone_parse(q->ask->phone, phone) < 0) {
+	if (ask->has_account ? ask->account.len != ACCOUNT_ID_BYTES :
+			       member_phone_parse(ask->phone, phone) < 0) {
 		end(q, false);
 		return;
 	}
-	member_vault_hash(h, phone, q->hashes[0]);
+	if (ask->has_account)
+		sodium_bin2hex(q->account, sizeof(q->account), ask->account.data, ACCOUNT_ID_BYTES);
+	else
+		member_vault_hash(h, phone, q->hashes[0]);
 	q->op.statements[0] = (struct book_statement){
 		.sql = "SELECT account, trib.member_of(account) FROM "
-		       "trib.search_phone($1, $2, $3, left($4, 64), $5) found LEFT JOIN "
+		       "trib.search_phone($1, $2, $3, left($4, 64), $5, $6) found LEFT JOIN "
 		       "unnest(found) account ON true WHERE found IS NOT NULL",
-		.n_params = 5,
+		.n_params = 6,
 		.values = { number(q, 0, q->from->node), number(q, 1, (int64_t)q->want),
-			    number(q, 2, q->ask->lane), q->ask->operator_name, q->hashes[0] },
+			    number(q, 2, q->ask->lane), q->ask->operator_name,
+			    ask->has_account ? NULL : q->hashes[0],
+			    ask->has_account ? q->account : NULL },
 		.want_rows = -1,
 	};
 	q->op.done = on_searched;
@@ -388,7 +403,7 @@ void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 		keep_changes(q, &keys);
 	else if (q->ask->n_staff_events > 0)
 		keep_staff_events(q);
-	else if (q->ask->phone != NULL)
+	else if (is_search(q->ask))
 		search(q);
 	else if (q->ask->has_birthdays_on)
 		list_birthdays(q);

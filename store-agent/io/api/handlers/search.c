@@ -1,4 +1,4 @@
-/* POST /v1/cards/search: finds accounts by card, member code or phone number; routes.c calls it. */
+/* POST /v1/cards/search: finds accounts by card, member code, phone number or id; routes.c calls it. */
 #include <sodium.h>
 #include <stdlib.h>
 
@@ -105,7 +105,7 @@ static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct 
 		if (r < 0)
 			break;
 		add(s, id, a->found[i]->record, f);
-		if (x->n_forgotten == s->members->found.n_forgotten)
+		if (x->phone[0] != '\0' && x->n_forgotten == s->members->found.n_forgotten)
 			found_members_note(s, x->phone, id, a->found[i]->record);
 	}
 	return turn_commit(s) < 0 ? ERR_FULL : r;
@@ -119,7 +119,9 @@ static void on_answer(struct member_call *c, const Trib__V1__MemberAnswer *a)
 
 	turn_end(c->store); /* we must neither read what an order has not committed, nor fail it */
 	x->found.is_of_chain = a != NULL && add_from_hq(c->store, a, x) == 0;
-	n = x->found.is_of_chain ? 0 : found_members_find(c->store, x->phone, remembered);
+	n = x->found.is_of_chain || x->phone[0] == '\0' ?
+		    0 :
+		    found_members_find(c->store, x->phone, remembered);
 	for (size_t i = 0; i < n && x->found.n <= MEMBER_SEARCH_MAX; i++)
 		add(c->store, remembered[i].account, remembered[i].masked, &x->found);
 	answer_found(c->store, x->http, &x->found);
@@ -127,7 +129,8 @@ static void on_answer(struct member_call *c, const Trib__V1__MemberAnswer *a)
 	free(x);
 }
 
-static void ask_hq(struct call *call, char *phone, const char *operator_name,
+/* With an account, `phone` is empty. */
+static void ask_hq(struct call *call, char *phone, uint8_t *account, const char *operator_name,
 		   const struct findings *own)
 {
 	Trib__V1__MemberAsk ask = TRIB__V1__MEMBER_ASK__INIT;
@@ -138,7 +141,9 @@ static void ask_hq(struct call *call, char *phone, const char *operator_name,
 			      .found = *own,
 			      .n_forgotten = call->store->members->found.n_forgotten };
 	strcpy(x->phone, phone);
-	ask.phone = phone;
+	ask.phone = account == NULL ? phone : NULL;
+	ask.has_account = account != NULL;
+	ask.account = (ProtobufCBinaryData){ ask.has_account ? ACCOUNT_ID_BYTES : 0, account };
 	ask.has_lane = 1;
 	ask.lane = call->who.lane;
 	ask.operator_name = (char *)(uintptr_t)operator_name;
@@ -157,7 +162,7 @@ static void search(struct call *call, struct member_search *x, const char *opera
 	for (size_t i = 0, n = find(call->store, x, ids); i < n; i++)
 		add(call->store, ids[i], NULL, &f);
 	if (x->phone[0] != '\0') {
-		ask_hq(call, x->phone, operator_name, &f);
+		ask_hq(call, x->phone, NULL, operator_name, &f);
 		return;
 	}
 	/* Digits that find somebody are refused too. Otherwise a refusal would only mean "nobody",
@@ -174,6 +179,28 @@ static void search(struct call *call, struct member_search *x, const char *opera
 	answer_found(call->store, call->http, &f);
 }
 
+/* Only the home has a member's record, so any other store asks HQ for the masked name. */
+static void search_account(struct call *call, struct json_body *b, const char *operator_name)
+{
+	static const struct body_text bounds = { 1, ACCOUNT_TEXT_BYTES - 1, BODY_PRINTABLE };
+	const char *text = body_text(&b->top, "account", BODY_REQUIRED, &bounds);
+	struct findings f = { .n = 0 };
+	uint8_t id[ACCOUNT_ID_BYTES];
+	char no_phone[] = "";
+
+	if (text != NULL && account_parse(text, id) < 0)
+		body_refuse(&b->top, "account", CODE_BAD_VALUE, "必须是此前响应中的账户",
+			    "must be an account of an earlier answer");
+	if (call_body_failed(call, b))
+		return;
+	turn_end(call->store);
+	add(call->store, id, NULL, &f);
+	if (f.n > 0)
+		ask_hq(call, no_phone, f.ids[0], operator_name, &f);
+	else
+		answer_found(call->store, call->http, &f);
+}
+
 void handle_search(struct call *call)
 {
 	struct store *s = call->store;
@@ -183,6 +210,11 @@ void handle_search(struct call *call)
 
 	call_open_body(call, &b);
 	operator_name = call_operator(call, &b.top);
+	if (call->who.is_counter && body_has(&b.top, "account")) {
+		search_account(call, &b, operator_name);
+		body_finish(&b);
+		return;
+	}
 	member_read_search(&b, &x);
 	if (call_body_failed(call, &b))
 		;
