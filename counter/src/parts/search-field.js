@@ -10,6 +10,12 @@ export function isTxn(text) {
   return code?.length === session.value.store.length || /^\d+$/.test(code) || /^HQ-0-[1-9]\d*$/.test(text)
 }
 
+/* Splits "3*" from what follows it. Returns `[pieces, rest]`, whose `pieces` are undefined if the text has none. */
+export function splitPieces(text) {
+  const [, pieces, rest = text] = /^([1-9]\d{0,3})\s*[*×]\s*(.*)$/.exec(text) ?? []
+  return [pieces && Number(pieces), rest]
+}
+
 export const searchInput = () => document.querySelector('.search input')
 
 const name = () => t('扫码或搜索', 'Scan or search')

@@ -204,7 +204,7 @@ export function edit(change) {
 export function addLine(sku, more) {
   const line = { sku, pieces: 1, ...creditOf(draft()), ...more }
   const at = draft().lines.findIndex(other => canMerge(line, other))
-  if (at >= 0) return setPieces(at, draft().lines[at].pieces + 1)
+  if (at >= 0) return setPieces(at, draft().lines[at].pieces + line.pieces)
   if (requestLines(draft().lines).length >= MAX_LINES)
     throw mistake('一单最多 500 行，请先收款。', 'A sale has at most 500 lines. Charge these first.')
   edit(({ lines }) => (sale.selected = lines.push(line) - 1))

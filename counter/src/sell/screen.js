@@ -1,11 +1,12 @@
 // Sell: the search field, and below it the tiles, Payment or the result beside the order. It routes keys and scans.
 import { clock, mistake, refusal } from '../api.js'
+import { articleOfCode } from '../catalog.js'
 import { beep, useKeys } from '../keys.js'
 import { addMemberToSale, topUpInSale } from '../members/in-sale.js'
 import { TopBar } from '../parts/frame.js'
 import { Missed, missedKeys, noteUnlessPin, noteMissed } from '../parts/missed.js'
 import { clearNotice, warn, warnOfScan, warning } from '../parts/notice.js'
-import { SearchField, searchInput } from '../parts/search-field.js'
+import { SearchField, searchInput, splitPieces } from '../parts/search-field.js'
 import { mayBeLabel } from '../parts/weight.js'
 import { ALREADY_PAID, IN_PROGRESS, isSpent } from '../payments/collect.js'
 import { Waiting, voidPending } from '../payments/state.js'
@@ -89,7 +90,7 @@ async function takeCode(code) {
   await payByCode(code).finally(() => (charging = null))
 }
 
-async function scan(text) {
+async function scan(text, more) {
   dismissCheckIn()
   clearNotice()
   const isNextLabel = step() === 'done' && mayBeLabel(text) && !isSpent(text)
@@ -103,7 +104,7 @@ async function scan(text) {
   const isAtPayment = step() === 'payment' && !entry.isBusy
   try {
     if (!isAtPayment && step() !== 'cart') throw FINISH_FIRST
-    await (isAtPayment ? takePaymentScan(text) : takeScan(text))
+    await (isAtPayment ? takePaymentScan(text) : takeScan(text, more))
   } catch (error) {
     noteRefusedScan(text)
     if (isAtPayment) entry.error = refusal(error)
@@ -170,7 +171,8 @@ const LastSale = ({ of }) =>
 export const Sell = {
   setup() {
     const search = reactive({ text: '', filter: '', isTapped: false })
-    const typed = () => search.text.normalize('NFKC').trim()
+    const entered = () => splitPieces(search.text.normalize('NFKC').trim())
+    const typed = () => entered()[1]
     const field = () => (step() === 'payment' ? amountField() : searchInput())
     const focus = () => nextTick(() => field()?.focus())
 
@@ -179,10 +181,23 @@ export const Sell = {
       clearNotice()
     }
 
+    /* Empties the field, and returns the fields that its "3*" gives the next line. */
+    function takePieces() {
+      const [pieces] = entered()
+      clear()
+      return pieces && { pieces }
+    }
+
     function add(article) {
       if (search.text) focus()
-      clear()
-      return addArticle(article)
+      return addArticle(article, takePieces())
+    }
+
+    /* A scan that follows "3*" at once has that as its beginning. */
+    function scanAfterPieces(scanned) {
+      const [pieces, text] = articleOfCode(scanned) ? [undefined, scanned] : splitPieces(scanned)
+      if (pieces) return scan(text, { pieces })
+      return scan(text, entered()[0] && takePieces())
     }
 
     /* If several articles have the name, the cashier chooses among their tiles. */
@@ -195,9 +210,9 @@ export const Sell = {
         nextTick(() => document.querySelector('.tile').focus())
         return
       }
-      clear()
+      const more = takePieces()
       if (isCodeToCollect(withoutSpaces(text))) takeCode(withoutSpaces(text))
-      else takeText(text).catch(error => refuseText(text, error))
+      else takeText(text, more).catch(error => refuseText(text, error))
     }
 
     let timer
@@ -215,7 +230,7 @@ export const Sell = {
     dismissCheckIn()
     useKeys({
       keys: () => ({ ...missedKeys(slot), ...KEYS[step()]() }),
-      scan,
+      scan: scanAfterPieces,
       miss: text => (mayBePaymentCode(text) ? noteRefusedScan(text) : noteUnlessPin(slot, text)),
       field,
     })

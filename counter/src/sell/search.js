@@ -16,12 +16,18 @@ export const isPhone = text => /^(\+\d{5,15}|1\d{10}|0\d{9,14})$/.test(text)
 
 const BLOCKED = mistake('这张卡已挂失或停用，不能消费。', 'This card is blocked or closed, and cannot pay.')
 
+const ONE_BY_ONE = mistake(
+  '没有添加。称重商品、秤码和加料不能先输件数，请逐个添加。',
+  'Nothing was added. Weighed articles, labels and options take no number of pieces, so add each by itself.',
+)
+
 export const memberName = ({ member, cards }) => member?.name || cards[0] || t('会员', 'Member')
 
 /* `more` has further fields of the line. */
 export async function addArticle(article, more) {
   if (article.on_sale === false)
     throw mistake(`“${article.name}”已下架，不能销售。`, `“${article.name_en ?? article.name}” is off sale.`)
+  if (more?.pieces && (article.option_for || article.weighed)) throw ONE_BY_ONE
   if (article.option_for) return addOption(article)
   const { sku, weighed, unit } = article
   const weight = weighed && (await askWeight({ name: articleName(article), unit, read: readNewWeight }))
@@ -60,7 +66,8 @@ async function addLabel(code) {
   addLine(sku, { label: { code, qty, amount, listed, price: articleOfSku(sku).price } })
 }
 
-function takeLabel(code) {
+function takeLabel(code, more) {
+  if (more) throw ONE_BY_ONE
   const adding = addLabel(code).finally(() => labelsInProgress.delete(adding))
   labelsInProgress.add(adding)
   return adding
@@ -217,21 +224,22 @@ async function takeMember(text, mine, options) {
   setMember({ ...member, member: member.member ?? known.member }, cardNo)
 }
 
-export async function takeScan(text) {
-  if (mayBeLabel(text)) return takeLabel(text)
+/* `more` has the `pieces` that the cashier has typed before, if any. */
+export async function takeScan(text, more) {
+  if (mayBeLabel(text)) return takeLabel(text, more)
   const article = articleOfCode(text)
   if (!article && isTxn(text)) return go('/orders', { txn: text })
-  await (article ? addArticle(article) : findMember(text))
+  await (article ? addArticle(article, more) : findMember(text))
 }
 
 /* Four digits may be an article's code, and also the end of a phone number. */
-export async function takeText(text) {
-  if (mayBeLabel(text)) return takeLabel(text)
+export async function takeText(text, more) {
+  if (mayBeLabel(text)) return takeLabel(text, more)
   const article = articleOfCode(text)
-  if (/^\d{4}$/.test(text)) return findMember(text, { isTyped: true, article })
+  if (/^\d{4}$/.test(text) && !(more && article)) return findMember(text, { isTyped: true, article })
   if (!article && isTxn(text)) return go('/orders', { txn: text })
   const named = article ? [article] : namedBy(text)
-  await (named.length === 1 ? addArticle(named[0]) : findMember(text, { isTyped: true }))
+  await (named.length === 1 ? addArticle(named[0], more) : findMember(text, { isTyped: true }))
 }
 
 /* The articles that Enter may mean. A number means an article only if it is the whole code. */

@@ -418,6 +418,21 @@ class Page(PageCase):
 
         wait_until(lambda: self.chain.sql(query) == [["20.00"], ["40.00"]])
 
+    @pytest.mark.slow
+    def test_a_number_and_a_star_give_the_next_article_its_pieces(self):
+        page = self.page
+
+        page.press("3*")
+        page.scan(TEA)
+        page.scan(TEA)
+        page.press("2*", "Celadon", "Enter")
+        page.press("10*")
+        page.click("Oolong tea", ".tile .name")
+
+        page.see("14", ".lines")
+        self.assertEqual(page.texts(".lines .pieces > span"), ["14", "2"])
+        self.discard()
+
     def test_a_discarded_order_is_never_charged(self):
         page, card = self.page, self.member()
         self.to_payment(card)
