@@ -134,11 +134,11 @@ export function lacksOrders(report, row) {
 function charted(report, of) {
   const { by, groups } = report
   if (isPeriod(by) || by === 'hour') return { rows: groups }
-  const largest = groups.toSorted((a, b) => of(b) - of(a))
+  const largest = [...groups].sort((a, b) => of(b) - of(a))
   if (groups.length <= BARS_MAX) return { rows: largest }
   if (!groups.some(row => row.previous && of(row.previous)))
     return { rows: largest.slice(0, BARS_MAX), note: t(`最大的 ${BARS_MAX} 项`, `The ${BARS_MAX} largest`) }
-  const rising = groups.toSorted((a, b) => difference(report, a, of) - difference(report, b, of))
+  const rising = [...groups].sort((a, b) => difference(report, a, of) - difference(report, b, of))
   const half = BARS_MAX / 2
   return {
     rows: [...rising.slice(0, half), ...rising.slice(-half)],

@@ -65,6 +65,16 @@ class Build(unittest.TestCase):
 
         self.assertTrue(contents(self.folder) == contents(pathlib.Path(BUILD, "counter")))
 
+    def test_no_page_calls_a_method_that_chrome_109_lacks(self):
+        newer = re.compile(r"\.(toSorted|toReversed|toSpliced|with|groupBy|withResolvers|fromAsync|isWellFormed|"
+                           r"toWellFormed|union|intersection|isSubsetOf|canParse|showPopover)\(|AbortSignal\.any")
+
+        found = [f"{path.name}: {match[0]}" for top in ("console", "counter", "crm")
+                 for path in pathlib.Path(TOP, top).rglob("*.js") if "node_modules" not in path.parts
+                 for match in newer.finditer(path.read_text("utf-8"))]
+
+        self.assertEqual(found, [])
+
     def test_the_build_knows_the_modules_styles_and_icon_of_a_page(self):
         bundle("counter", self.folder)
 
