@@ -202,25 +202,6 @@ class Visit(PageCase):
             self.assertEqual((self.orders(card), self.account(card)["balance"]["principal"]),
                              ([("top_up", "teas", 15005)], max(0, balance - 15005)))
 
-    @pytest.mark.slow
-    def test_payment_asks_about_a_package_that_could_pay(self):
-        page = self.page
-        self.addCleanup(page.resize, DESKTOP)
-
-        for key, booked in (("Enter", ("sale", "teas", 4000)), ("F9", ("sale", None, 4000))):
-            card = self.member_with_teas()
-            page.scan(TEA)
-            self.ring_up(card)
-            self.step(" ")
-            page.see("The member has a package for Oolong tea", ".package-offer")
-            page.resize(HANDHELD if key == "F9" else DESKTOP)
-            page.look("package-offer-" + key, ["zh"])
-
-            self.step(key, "Enter")
-
-            self.next_sale()
-            self.assertEqual(self.orders(card)[1:], [booked])
-
     def test_by_touch_each_order_succeeds_once_despite_faults(self):
         page, card = self.page, self.member_with_teas()
         page.resize(HANDHELD)

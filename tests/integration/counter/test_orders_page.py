@@ -370,6 +370,20 @@ class OrdersPage(PageCase):
         page.see("Do not hand over", ".receipt .refusal")
         wait_until(lambda: self.drafts() == [])
 
+    def test_a_transferred_package_is_refused_with_its_reason_alone(self):
+        page, giver, receiver = self.page, self.member(), self.member()
+        txn = self.order("top-ups", card_no=giver, package="cuts", paid=40000, tender="cash")
+        self.chain.wait_at_rest()
+        self.manager.expect(200, "POST cards/transfer", {"order_no": self.number("N"), "card_no": giver, "of_txn": txn,
+                                                         "into_card_no": receiver})
+        self.chain.wait_at_rest()
+
+        self.open(txn)
+        page.press("*")
+
+        page.see("It was transferred", ".receipt .refusal")
+        self.assertNotIn("wrong type", page.texts(".receipt .refusal")[0])
+
     def test_another_store_s_receipt_is_refunded_by_amount(self):
         page, card = self.page, self.number("62005550")
         self.chain.till("0102", "POST", "/v1/cards", {"card_no": card})

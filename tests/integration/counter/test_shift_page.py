@@ -151,6 +151,36 @@ class WithOtherScreens(PageCase):
         page.click("Lock")
         self.sign_in("周敏")
 
+    def test_a_mistyped_cash_out_is_questioned_and_a_mistyped_count_is_corrected(self):
+        page = self.page
+        self.close_shift()
+        page.click("Shift")
+        page.click("Open the next shift")
+        page.press("347", "Enter")
+        page.see("Open shift", ".drawer")
+
+        page.press("F2", "5000", "ArrowDown", "bank", "Enter")
+        page.see("more than the drawer should have", "dialog")
+        page.press("Escape")
+        page.js("document.querySelector('dialog input').select()")
+        page.press("400", "Enter")
+        page.click("The amount is right: record it")
+        page.see("Out: bank", ".drawer")
+        page.press("F1", "350", "ArrowDown", "found", "Enter")
+        page.see("In: found", ".drawer")
+        page.press(" ", "29700", "Enter")
+        page.click("Count again")
+        page.press("297", "Enter")
+
+        page.see("No difference", ".drawer")
+        self.assertEqual(page.texts(".counted dd"), ["¥297.00", "¥29,700.00", "¥297.00"])
+        page.look("recounted")
+        page.resize(HANDHELD)
+        self.addCleanup(page.resize, DESKTOP)
+        page.open_shift()
+        page.see("Correct the last shift's count (¥297.00)")
+        page.look("recount-handheld", ["zh"])
+
     def test_a_cash_movement_that_is_entered_again_after_a_lost_answer_counts_once(self):
         page = self.page
         self.close_shift()

@@ -96,6 +96,7 @@ class Lines(CounterCase):
 
         self.assertEqual([(one["sku"], one["qty"]) for one in sale["lines"]], [(APPLES, 1235), ("EGG", 3000)])
 
+    @pytest.mark.slow
     def test_a_label_with_only_the_amount_keeps_the_quantity_that_is_sent(self):
         order = self.order([{**label("21 10001 10000"), "qty": 5000}, {"label": LABEL, "qty": 5000}], 11724)
 

@@ -238,6 +238,38 @@ class CounterPayments(PageCase):
         page.press(" ")
         page.click("Sell")
 
+    def test_the_payments_number_opens_a_receipt_that_shows_a_refused_refund(self):
+        page = self.page
+        page.scan(POT)
+        self.scan_code()
+        self.next_sale()
+        (number,) = self.charges()
+        self.gateways.faults[number] = "refuse"
+        self.addCleanup(self.gateways.faults.clear)
+        page.click("Orders")
+        page.wait_for(".day")
+
+        page.scan(number)
+        page.wait_for(".receipt .lines li")
+        self.step("*", "Enter")
+
+        page.see("The merchant lacks the money", ".paid .payer-refunds")
+        self.step(" ")
+        page.see("Refund booked", ".day")
+        page.see("Refused; will be retried", ".receipt .payer-refunds")
+        page.look("refund-refused")
+        self.look("refund-refused-handheld")
+        txn = self.till(f"GET payments/{number}")["txn"]
+        at_hq = self.manager.expect(200, "POST hq-calls", {"method": "GET",
+                                                           "path": f"/v1/crm/payer-refunds?payment_ref={number}"})
+        self.assertEqual(at_hq["txn"], txn)
+        self.chain.sql(f"UPDATE crm.payment SET store = '0102' WHERE number = '{number}';"
+                       f"UPDATE crm.refund SET store = '0102' WHERE payment = '{number}'")
+        self.assertEqual(self.manager.expect(200, "POST hq-calls", {
+            "method": "GET", "path": f"/v1/crm/payer-refunds?payment_ref={number}"}), {"txn": None, "refunds": []})
+        self.step("Escape")
+        page.click("Sell")
+
     def test_a_visit_needs_one_scan_for_each_order_that_takes_money(self):
         page, card = self.page, self.member(2500)
         page.scan(TEA)
@@ -279,6 +311,26 @@ class CounterPayments(PageCase):
         self.assertEqual([one[:2] for one in self.booked()],
                          [("stored_value", 1000), ("wechat", 1500), ("stored_value", 15000), ("wechat", 10000)])
         self.next_sale()
+
+    @pytest.mark.slow
+    def test_payment_asks_about_a_package_that_could_pay(self):
+        page = self.page
+
+        for key, left in (("Enter", (50000, 8)), ("F9", (46000, 10))):
+            card = self.member()
+            self.till("POST top-ups", {"order_no": "P" + card, "card_no": card, "package": "teas", "paid": 15000,
+                                       "tender": "cash"})
+            page.scan(TEA)
+            self.ring_up(card)
+            self.step(" ")
+            page.see("The member has a package for Oolong tea", ".package-offer")
+            self.look("package-offer")
+
+            self.step(key, "Enter")
+
+            self.next_sale()
+            account = self.till("POST cards/search", {"card_no": card})["accounts"][0]
+            self.assertEqual((account["balance"]["principal"], account["packages"][0]["uses_left"]), left)
 
     def test_several_scans_need_one_pin(self):
         page, card = self.page, self.member(500, pin=CARD_PIN)

@@ -21,7 +21,7 @@ class GymDay(PageCase):
 
     @classmethod
     def make_chain(cls):
-        return PageChain(stores=1, online_wait_ms=8000)
+        return PageChain(stores=2, online_wait_ms=8000)
 
     def new_member(self, name, has_year=True):
         card = self.number("62005550")
@@ -119,3 +119,19 @@ class GymDay(PageCase):
 
         self.assertEqual(refusal["right"], "change_price")
         cashier.expect(201, "POST sales", {**order, **self.approval})
+
+    def test_another_stores_member_checks_in_with_a_masked_name(self):
+        card = self.number("62005550")
+        self.chain.wait_at_rest()
+        for path, body in (("cards", {"member": {"name": "周杰", "phone": "138" + card[-8:]}}),
+                           ("sales", {"order_no": card, "membership": "gold-year",
+                                      "tenders": [{"type": "cash", "amount": 366000}]})):
+            self.assertEqual(self.chain.till("0102", "POST", "/v1/" + path, {"card_no": card, **body})[0], 201)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.member_change JOIN trib.account USING (account)"
+                                          " JOIN trib.store ON store.store = home_store WHERE code = '0102'"))
+        self.chain.wait_at_rest()
+
+        self.check_in(card, "Checked in", "周**")
+
+        self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.phone_search WHERE is_counted"), [["0"]])
+        self.page.click("Next")

@@ -642,7 +642,7 @@ class Calls(Case):
         self.too_often(op, target)
 
     def test_chargePayment(self):
-        """A store without HQ has no merchant, so test_till_payments.py has the other answers of these three calls."""
+        """A store without HQ has no merchant, so test_till_payments.py has the other answers of these four calls."""
         op, target = CONTRACT.operations["chargePayment"], "/v1/payments"
         self.refused(422, "no_merchant", target, op.example())
         self.later_witness(target, op.example())
@@ -655,6 +655,10 @@ class Calls(Case):
         self.expect(400, "unknown_field", "GET", "/v1/payments?order=1")
         self.expect(400, "bad_value", "GET", "/v1/payments?order_no=1&day=today")
         self.outsiders(CONTRACT.operations["listPayments"], "/v1/payments")
+
+    def test_getPayment(self):
+        self.expect(404, "not_found", "GET", "/v1/payments/SP0")
+        self.outsiders(CONTRACT.operations["getPayment"], "/v1/payments/SP0")
 
     def test_voidPayment(self):
         self.refused(404, "not_found", "/v1/payments/SP0/void", None)
