@@ -98,12 +98,12 @@ class Lines(CounterCase):
 
     @pytest.mark.slow
     def test_a_label_with_only_the_amount_keeps_the_quantity_that_is_sent(self):
-        order = self.order([{**label("21 10001 10000"), "qty": 5000}, {"label": LABEL, "qty": 5000}], 11724)
+        lines = [{**label("21 10001 10000"), "qty": 5000}, {"label": LABEL, "qty": 5000}]
 
-        self.cashier.expect("approval_required", "POST sales", order)
-        sale = self.cashier.expect(201, "POST sales", {**order, **self.approval})
+        self.cashier.expect("approval_required", "POST sales", self.order(lines, 11724))
+        quote = self.manager.expect(200, "POST quotes", {"walk_in": True, "lines": lines})
 
-        self.assertEqual([one["qty"] for one in sale["lines"]], [5000, 1235])
+        self.assertEqual([one["qty"] for one in quote["lines"]], [5000, 1235])
 
     def test_grams_on_a_label_become_jin(self):
         one, = self.sell([label("26 00042 00525 00750")], 525)["lines"]

@@ -165,7 +165,8 @@ class CounterPayments(PageCase):
         page.see("WeChat Pay (recorded only) + WeChat Pay", ".day")
         page.click("Shift")
         self.step(" ", "0", "Enter")
-        self.paper_with("WeChat Pay (scanned) ¥70.00 WeChat Pay (recorded only) ¥30.00")
+        self.paper_with("(scanned)")
+        page.see("WeChat Pay (scanned)\n¥70.00\nWeChat Pay (recorded only)\n¥30.00", ".cashless")
         page.look("slip-recorded")
         page.open_shift()
         page.click("Sell")
@@ -316,8 +317,8 @@ class CounterPayments(PageCase):
     def test_payment_asks_about_a_package_that_could_pay(self):
         page = self.page
 
-        for key, left in (("Enter", (50000, 8)), ("F9", (46000, 10))):
-            card = self.member()
+        for key, left in (("Enter", (20000, 8)), ("F9", (16000, 10))):
+            card = self.member(20000)
             self.till("POST top-ups", {"order_no": "P" + card, "card_no": card, "package": "teas", "paid": 15000,
                                        "tender": "cash"})
             page.scan(TEA)

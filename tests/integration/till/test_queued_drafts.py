@@ -54,7 +54,8 @@ class Queued(CounterCase):
             record("count", 6)
             levels.append(level())
             self.manager.expect(200, f"POST orders/{self.no}B/cancel", {"verb": "sale"})
-            self.manager.expect(201, f"POST queued-orders/{self.no}/settle", {"tender": "cash", "amount": 9000})
+            self.manager.expect(201, f"POST queued-orders/{self.no}/settle", {"tender": "cash", "amount": 9000},
+                                Idempotency_Key=self.no)
         self.chain.wait_at_rest(with_reports=True)
 
         self.assertEqual([*levels, level()], [6000, 6000, 7000])
