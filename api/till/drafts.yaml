@@ -47,6 +47,10 @@ paths:
       security: [{counter: []}]
       parameters:
         - {name: order_no, in: path, required: true, schema: {$ref: '#/components/schemas/OrderNo'}, example: C7K2M9QX}
+        - name: asked
+          in: query
+          description: The cashier has emptied an order that had asked for so many fen. The staff log gets that.
+          schema: {type: integer, format: int64, minimum: 0, maximum: 9999999999, default: 0}
       requestBody:
         required: true
         content:

@@ -21,6 +21,7 @@ import { withShift } from './shift/actions.js'
 
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
+const PAID = '&paid=true'
 const UNSETTLED = ['unreachable', 'order_in_progress', 'internal']
 const UNHEARD = ['unreachable', 'sign_in_required', 'staff_disabled', 'approval_required']
 
@@ -279,10 +280,12 @@ export function createSlot({
     const wanted = callOf(order.data).verb
     order.isUnsaved = false
     try {
-      if (order.rev > 0 && (order.verb !== wanted || order.cleared) && !(await renumber(order))) return
+      if (order.rev > 0 && order.verb !== wanted && !(await renumber(order))) return
       order.verb = wanted
       const body = { rev: order.rev, verb: wanted, sent: order.sent, held, data }
-      const draft = await call('PUT', `/drafts/${order.no}`, body, options)
+      const { cleared } = order
+      const draft = await call('PUT', `/drafts/${order.no}${cleared ? `?asked=${cleared}` : ''}`, body, options)
+      order.cleared -= cleared
       Object.assign(order, { rev: draft.rev, savedIds: idsOf(draft.data.order) })
       if (draft.state !== 'open' && !held) await adopt(order, draft)
     } catch (error) {
@@ -293,16 +296,14 @@ export function createSlot({
         await adopt(order, error.draft)
         throw CHANGED
       }
-      Object.assign(order, { rev: error.draft.rev, verb: error.draft.verb })
+      Object.assign(order, { rev: error.draft.rev, verb: error.draft.verb, cleared: 0 })
       await put(order, options, held)
     }
   }
 
-  async function remove(order, isPaid) {
-    const more = (isPaid ? '&paid=true' : '') + (order.cleared ? `&asked=${order.cleared}` : '')
+  async function remove(order, query = '') {
     try {
-      if (order.rev > 0) await call('DELETE', `/drafts/${order.no}?rev=${order.rev}${more}`)
-      order.cleared = 0
+      if (order.rev > 0) await call('DELETE', `/drafts/${order.no}?rev=${order.rev}${query}`)
     } catch (error) {
       if (error.code !== 'not_found') throw error
     }
@@ -319,8 +320,8 @@ export function createSlot({
   }
 
   /* Deletes the draft, which bars its order and voids its payments. Returns false if the order has succeeded. */
-  async function abandon(order) {
-    await remove(order, false)
+  async function abandon(order, fen = 0) {
+    await remove(order, fen > 0 ? `&asked=${fen}` : '')
     // Another tab may have dismissed the result, and deleted the draft with it.
     const found = order.rev > 0 && (await lookUp(order))
     order.rev = 0
@@ -329,7 +330,7 @@ export function createSlot({
     return order.phase !== 'done'
   }
 
-  /* A draft keeps its verb (CT1). So data that needs another verb moves to a new draft, and so does a cleared one. */
+  /* A draft keeps its verb (CT1). So data that needs another verb moves to a new draft. */
   async function renumber(order) {
     if (!(await abandon(order))) return false
     Object.assign(order, { no: numberAfter(order.no), sent: order.phase !== 'open' })
@@ -429,7 +430,7 @@ export function createSlot({
   slot.dismiss = () => {
     const { order } = slot
     leave(order)
-    inTurn(() => remove(order, true)).catch(refusal)
+    inTurn(() => remove(order, PAID)).catch(refusal)
   }
 
   /* Dismisses the result, and goes on with an order that has this data. Its draft is saved first, so that a crash loses
@@ -443,7 +444,7 @@ export function createSlot({
         () => true,
         error => (error === CHANGED ? false : Promise.reject(error)),
       )
-      await remove(order, true)
+      await remove(order, PAID)
       if (slot.order !== order) return false
       slot.order = isOurs ? next : fresh()
       return isOurs
@@ -457,10 +458,8 @@ export function createSlot({
       try {
         if (order.isUnsaved) await put(order) // a lost answer may have left `rev` behind
         if (order.phase === 'done') return
-        order.cleared = asked(order.data)
-        if (await abandon(order)) leave(order)
+        if (await abandon(order, asked(order.data))) leave(order)
       } catch (error) {
-        order.cleared = 0
         if (!error.draft) throw error
         await adopt(order, error.draft)
         if (order.phase !== 'done') throw CHANGED
@@ -468,9 +467,8 @@ export function createSlot({
     })
   }
 
-  /* The cashier has taken everything out of an order for which `fen` were asked. Its next save discards the draft, and
-   * begins another. */
-  slot.noteCleared = fen => (slot.order.cleared ||= fen)
+  /* The cashier has taken everything out of an order for which `fen` were asked. Its next save logs that. */
+  slot.noteCleared = fen => (slot.order.cleared += fen)
 
   slot.hold = () => {
     const { order } = slot

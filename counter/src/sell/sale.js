@@ -190,8 +190,7 @@ export function edit(change) {
   change(draft())
   // The next article may be another customer's.
   if (hadItems && !hasItems()) Object.assign(draft(), { discount: null, note: '', declined: [] })
-  // A draft with money stays, because a new one would void its payments.
-  if (!hasItems() && draft().asked > 0 && draft().received.length === 0 && draft().earlier.length === 0) {
+  if (!hasItems() && draft().asked > 0) {
     slot.noteCleared(draft().asked)
     draft().asked = 0
   }

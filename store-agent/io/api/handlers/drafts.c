@@ -201,12 +201,34 @@ static char *read_data(struct body_scope *top)
 	return text;
 }
 
+/* The fen for which Payment has asked before the employee cleared the order, or 0. -1: the call is answered. */
+static int64_t read_asked(struct call *call)
+{
+	int64_t fen = call_query_int(call, "asked", 0, SALE_SUM_MAX, 0);
+
+	if (fen < 0)
+		call_query_refuse(call, "asked", 0, SALE_SUM_MAX);
+	return fen;
+}
+
+static void log_cleared(struct call *call, int64_t asked)
+{
+	char detail[ORDER_NO_MAX + 1];
+	const struct counter_act act = { .kind = "order_cleared", .detail = detail };
+
+	snprintf(detail, sizeof(detail), "%lld.%02d %.40s", (long long)(asked / 100),
+		 (int)(asked % 100), call->match.arg[0]);
+	if (asked > 0)
+		counter_commit_act(call, &act);
+}
+
 static void save(struct call *call, struct journal_draft *d)
 {
 	struct store *s = call->store;
+	int64_t asked = read_asked(call);
 	const struct found_draft old = find_draft(call);
 
-	if (!check_right(call, &old))
+	if (asked < 0 || !check_right(call, &old))
 		return;
 	if (d->rev != old.rev) {
 		refuse_with_draft(call, CODE_DRAFT_CHANGED);
@@ -219,10 +241,13 @@ static void save(struct call *call, struct journal_draft *d)
 		const struct counter_act act = { .kind = "draft_taken",
 						 .whose = old.staff,
 						 .detail = d->order_no };
+		int r;
+
+		log_cleared(call, asked);
 		/* The draft becomes the caller's own, whose discard is not logged. */
-		int r = old.rev > 0 && strcmp(old.staff, d->staff) != 0 ?
-				counter_write_act(call, &act) :
-				0;
+		r = old.rev > 0 && strcmp(old.staff, d->staff) != 0 ?
+			    counter_write_act(call, &act) :
+			    0;
 
 		d->rev++;
 		d->is_sent |= old.is_sent;
@@ -274,17 +299,6 @@ static void note_unused(void *has_unused, const struct store_payment *p)
 	*(bool *)has_unused |= payment_is_unused(p);
 }
 
-/* Logs that the employee gives up an order for which Payment has asked for `fen`. */
-static void log_cleared(struct call *call, int64_t fen)
-{
-	char detail[ORDER_NO_MAX + 1];
-	const struct counter_act act = { .kind = "order_cleared", .detail = detail };
-
-	snprintf(detail, sizeof(detail), "%lld.%02d %.40s", (long long)(fen / 100),
-		 (int)(fen % 100), call->match.arg[0]);
-	counter_commit_act(call, &act);
-}
-
 static void delete_draft(struct call *call, const struct found_draft *d, bool has_order,
 			 int64_t asked)
 {
@@ -298,7 +312,7 @@ static void delete_draft(struct call *call, const struct found_draft *d, bool ha
 	bool has_unused = false;
 	int r;
 
-	if (!has_order && asked > 0)
+	if (!has_order)
 		log_cleared(call, asked);
 	journal_each_payment(s->journal, order_no, note_unused, &has_unused);
 	if (is_logged)
@@ -325,16 +339,14 @@ void handle_draft_delete(struct call *call)
 	struct store *s = call->store;
 	const char *order_no = call->match.arg[0], *paid = http_query(call->http, "paid");
 	int64_t rev = call_query_int(call, "rev", 1, REV_MAX, -1);
-	int64_t asked = call_query_int(call, "asked", 0, SALE_SUM_MAX, 0);
+	int64_t asked = read_asked(call);
 	const struct found_draft d = find_draft(call);
 	struct order_state state = state_of(s, order_no, d.verb);
 
-	if (!check_right(call, &d))
+	if (asked < 0 || !check_right(call, &d))
 		return;
 	if (rev < 0) {
 		call_query_refuse(call, "rev", 1, REV_MAX);
-	} else if (asked < 0) {
-		call_query_refuse(call, "asked", 0, SALE_SUM_MAX);
 	} else if (d.rev == 0) {
 		answer_error(s, call->http, CODE_NOT_FOUND, NULL, NULL);
 	} else if (rev != d.rev) {
