@@ -48,21 +48,12 @@ const expectedParts = () => [
   amount(t('主机显示的应有现金', 'Expected by the host'), 'host_expected'),
 ]
 
-function countedColumn() {
-  const counted = amount(t('实点现金', 'Counted'), 'counted', { minor: true })
-  const first = amount(t('首次清点', 'First count'), 'first_counted')
-  const manager = employee(t('重新清点人', 'Recounted by'), 'recounted_by')
-  const before = row =>
-    t(
-      `原为 ${money(row.first_counted)}，${manager.value(row)}重新清点`,
-      `first ${money(row.first_counted)}; recounted by ${manager.value(row)}`,
-    )
-  const show = row =>
-    isRecounted(row) ? html`<span>${money(row.counted)} <small>${before(row)}</small></span>` : money(row.counted)
-  return { ...counted, show, saved: [counted, first, manager] }
-}
+const recountColumns = () => [
+  amount(t('首次清点', 'First count'), 'first_counted'),
+  employee(t('重新清点人', 'Recounted by'), 'recounted_by'),
+]
 
-const shiftColumns = () => [
+const shiftColumns = rows => [
   storeColumn(row => row.store),
   lane(),
   time(t('开班', 'Opened'), 'opened_at'),
@@ -73,7 +64,8 @@ const shiftColumns = () => [
     show: row => html`<${State} of=${stateOf(row)[0]} as=${stateOf(row)[1]} />`,
   }),
   amount(t('应有现金', 'Expected'), 'expected', { minor: true, saved: expectedParts() }),
-  countedColumn(),
+  ...(rows.some(isRecounted) ? recountColumns() : []),
+  amount(t('实点现金', 'Counted'), 'counted', { minor: true }),
   amount(t('差额', 'Difference'), 'difference', { total: true, show: row => signed(row.difference) }),
 ]
 
@@ -121,7 +113,7 @@ const Tables = ({ shifts, movements }) => html`
       firstRows=${FIRST_ROWS}
       file="shifts"
       empty=${t('没有符合条件的班次。', 'No shift matches.')}
-      columns=${shiftColumns()}
+      columns=${shiftColumns(shifts)}
     />
   </section>
   <section class="card cash-movements">

@@ -48,7 +48,7 @@ function Recount() {
   const text = shift
     ? t(`重新清点上一班（${money(last.counted)}）`, `Correct the last shift's count (${money(last.counted)})`)
     : t('重新清点', 'Count again')
-  return html`<${Button} text=${text} kind="link" act=${() => recount(last)} />`
+  return html`<div class="stack"><${Button} text=${text} kind="link" act=${() => recount(last)} /></div>`
 }
 
 function Drawer() {
@@ -63,8 +63,8 @@ function Drawer() {
       ${F10 && html`<${Button} text=${t('打印', 'Print')} shortcut="F10" act=${F10} />`}
     </header>
     ${shift ? html`<${Slip} shift=${shift} />` : html`<${NoShift} />`}
-    <${Actions} />
     <${Recount} />
+    <${Actions} />
   </section>`
 }
 

@@ -180,6 +180,12 @@ class WithOtherScreens(PageCase):
         page.open_shift()
         page.see("Correct the last shift's count (¥297.00)")
         page.look("recount-handheld", ["zh"])
+        self.chain.wait_at_rest(with_reports=True)
+        console = open_browser(self.chain, self.addCleanup)
+        console.sign_in("finance1")
+        console.go("/shifts")
+        console.see("29,700.00", ".shifts")
+        console.look("shifts-recounted", phone=True)
 
     def test_a_cash_movement_that_is_entered_again_after_a_lost_answer_counts_once(self):
         page = self.page
