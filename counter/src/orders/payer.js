@@ -21,9 +21,9 @@ function Refund({ of: { gateway, amount, state, reason } }) {
     '顾客尚未收到。请勿另行退钱，可联系总部财务。',
     "It has not arrived. Do not pay it out; ask HQ's finance.",
   )
-  return html`<p class=${`banner ${isPaid ? 'online' : look}`}>
+  return html`<p class=${`banner stack ${isPaid ? 'online' : look}`}>
     <b>${t(`原路退回 ${what}：`, `${what} back to the payer: `)}${facts}</b>
-    ${!isPaid && look === 'down' && html`<br />${advice}`}
+    ${!isPaid && look === 'down' && html`<span>${advice}</span>`}
   </p>`
 }
 

@@ -351,6 +351,7 @@ class CounterPayments(PageCase):
         page.press(CARD_PIN, "Enter")
         page.see("¥150.00", ".due")
         self.scan_code()
+        page.click("Charge again")  # the member has just bought the same package
 
         self.assertEqual([one[:2] for one in self.booked()],
                          [("stored_value", 500), ("wechat", 2000), ("wechat", 15000), ("stored_value", 2000)])
