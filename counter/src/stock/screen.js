@@ -6,7 +6,7 @@ import { Key } from '../parts/controls.js'
 import { TopBar } from '../parts/frame.js'
 import { Missed, missedKeys, noteUnlessPin, noteMissed } from '../parts/missed.js'
 import { clearNotice, warn, warning } from '../parts/notice.js'
-import { SearchField, searchInput } from '../parts/search-field.js'
+import { SearchField, searchInput, splitPieces } from '../parts/search-field.js'
 import { mayBeLabel, readStoredLabel } from '../parts/weight.js'
 import {
   computed,
@@ -52,9 +52,9 @@ function choose(article) {
   return askQty(article)
 }
 
-/* Each scan is one more piece, or what its label says. A weight that follows only from today's price must be
- * confirmed. */
-async function scan(text) {
+/* Each scan adds `pieces` times one piece, or what its label says. A weight that follows only from today's price must
+ * be confirmed. */
+async function scan(text, pieces = 1) {
   const label = mayBeLabel(text) ? await readStoredLabel(text) : null
   const article = label ? articleOfSku(label.sku) : articleOfCode(text)
   clearNotice()
@@ -63,7 +63,7 @@ async function scan(text) {
   if (!article) throw notFound(text)
   if (!draft().action) return showArticle(article)
   checkStocked(article)
-  const qty = (lineOf(article.sku)?.qty ?? 0) + (label?.qty ?? PIECE)
+  const qty = (lineOf(article.sku)?.qty ?? 0) + pieces * (label?.qty ?? PIECE)
   if (article.weighed && !label?.hasWeight) return askQty(article, label && qty)
   setQty(article.sku, qty)
 }
@@ -213,6 +213,13 @@ export const Stock = {
       return choose(article)
     })
 
+    /* Takes a "3*" out of the field. */
+    function takePieces() {
+      const [pieces, rest] = splitPieces(typed())
+      search.text = pieces ? rest : search.text
+      return pieces
+    }
+
     /* If several articles fit, the cashier chooses in the list. */
     function submit(event) {
       const text = typed()
@@ -241,7 +248,7 @@ export const Stock = {
     useLevels()
     useKeys({
       keys,
-      scan: text => scan(text).catch(error => refuseScan(text, error)),
+      scan: text => scan(text, takePieces()).catch(error => refuseScan(text, error)),
       miss: text => draft().action && noteUnlessPin(slot, text),
       field: searchInput,
     })

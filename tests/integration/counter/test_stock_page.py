@@ -30,8 +30,9 @@ class StockPage(PageCase):
         page.press("F2")
         page.scan("4006381333931")
         page.see("No article found", ".notice")
-        for _ in range(3):
-            page.scan(TEA)
+        page.scan(TEA)
+        page.press("2*")
+        page.scan(TEA)
         page.press("celadon", "Enter")
         page.wait_for("dialog")
         page.scan(CUP)
