@@ -8,8 +8,8 @@ paths:
       description: >-
         It needs an `Idempotency-Key`, with a new value for each new request. It needs the right `sell`; taking cash out
         and closing another lane's shift need `manage` instead. A difference never prevents a close. With
-        `recount`, a manager corrects the count of a closed shift, and both counts stay. It gets `shift_open` for an open
-        shift, and `shift_required` if the lane has no such shift.
+        `recount`, a manager corrects the count of a closed shift, and both counts stay. It gets `shift_open` for an
+        open shift, and `shift_required` if the lane has no such shift.
       security: [{counter: []}]
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody:

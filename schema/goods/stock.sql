@@ -63,7 +63,9 @@ $$;
 CREATE OR REPLACE FUNCTION trib.add_movements(moved trib.stock_movement[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	WITH new AS (
-		INSERT INTO trib.stock_movement (store, business_day, position, at, change, counted, sku, action, queued)
+		INSERT INTO trib.stock_movement (
+			store, business_day, position, at, change, counted, sku, action, queued
+		)
 		SELECT * FROM unnest(moved)
 		ON CONFLICT DO NOTHING
 		RETURNING *
@@ -118,7 +120,8 @@ DECLARE
 		SELECT (
 			store, day, n1, to_timestamp(n2 / 1000.0),
 			CASE n3 WHEN 2 THEN 0 ELSE n4 END, CASE n3 WHEN 2 THEN n4 END, substr(item, 25),
-			('{delivery,count,write_off,off_sale,on_sale,sale,redemption,return}'::text[])[n3], nullif(n5, 0)
+			('{delivery,count,write_off,off_sale,on_sale,sale,redemption,return}'::text[])[n3],
+			nullif(n5, 0)
 		)::trib.stock_movement
 		FROM unnest(added)
 		WHERE topic = 'stock'

@@ -356,7 +356,8 @@ static struct text text_of(enum code c)
 		return (struct text){
 			REFUSED,
 			"这个班次已经交班，只有店长可以重新清点。如需收现金，请开始下一班。",
-			"This shift is closed already, and only a manager can count again. Open the next one to take cash.",
+			"This shift is closed already, and only a manager can count again. "
+			"Open the next one to take cash.",
 			false
 		};
 	case CODE_DAY_CLOSED:

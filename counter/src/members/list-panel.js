@@ -162,7 +162,9 @@ function Progress() {
   return html`<section class="panel outcome company" aria-busy=${list.isBusy}>
     <h2>${title()}</h2>
     <p class="figure">${money(sumOf(rows))}</p>
-    <p>${t(`${count(rows.length)} 张卡`, `Cards: ${count(rows.length)}`)} · ${tenderName({ type: tender })} ${reference}</p>
+    <p>
+      ${t(`${count(rows.length)} 张卡`, `Cards: ${count(rows.length)}`)} · ${tenderName({ type: tender })} ${reference}
+    </p>
     ${list.isSettled && html`<${Problems} of=${differences()} heading=${heading()} />`}
     ${!list.isSettled && html`<p class="advice">${advice()}</p>`}
     <${Refusal} of=${list.error} />

@@ -174,7 +174,8 @@ export function closeShift({ shift, lane }) {
   const hint = () =>
     t(
       '请清点钱箱中的全部现金，含备用金。提交后才显示应有金额，此后只有店长可以重新清点。',
-      'Count all cash in the drawer, with the float. You see the expected amount afterwards. Only a manager can count again.',
+      'Count all cash in the drawer, with the float. You see the expected amount afterwards. ' +
+        'Only a manager can count again.',
     )
   return ask({
     title: () => t(`交班 · ${lane} 号收银台`, `Close the shift of lane ${lane}`),
