@@ -4,7 +4,7 @@ import { nameOf } from '../catalog.js'
 import { Button, Field, Key, Keypad, tendersInWords } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { LastPayment, RecordOnly, ScanHint, Waiting, awaitingScan, voidPending } from '../payments/state.js'
-import { canCollect, pendingOf, tenderName } from '../payments/wallets.js'
+import { canCollect, isWallet, pendingOf, tenderName } from '../payments/wallets.js'
 import { printOrder } from '../print/print.js'
 import { Figure } from '../sell/cart.js'
 import { handBackInWords } from '../sell/held.js'
@@ -161,7 +161,7 @@ function Paid() {
     title=${data.isDeposit ? t('定金已存入卡内', 'The deposit is on the card') : t('充值成功', 'Topped up')}
     figure=${money(gives.principal)}
     figures=${[
-      booked() && [tenderName(booked()), money(booked().amount)],
+      isWallet(booked()?.type) && [tenderName(booked()), money(booked().amount)],
       [t('赠送', 'Bonus'), money(gives.bonus)],
       gives.points > 0 && [t('赠送积分', 'Points'), '+' + count(gives.points)],
       gives.tier && [t('会员等级', 'Tier'), nameOf('tier', gives.tier)],
