@@ -140,12 +140,16 @@ function piecesToPay(sku) {
   return lines.reduce((total, line) => total + unmarkedPieces(line, marks), 0) - (included?.left ?? 0)
 }
 
+/* A cashier who has chosen fewer uses than a package has left knows of that package. */
+const isDecided = sku =>
+  draft().declined.includes(sku) || draft().extras.some(one => one.sku === sku && !one.isOffered && one.uses < one.most)
+
 /* The member's package that ends first of those which could pay for more of the order, with that number of `uses`.
  * Payment asks about it before it takes any money. */
 export function packageToOffer() {
   if (sale.isBooking || draft().received.length > 0) return undefined
   return (sale.member?.packages ?? [])
-    .filter(one => one.sku && !draft().declined.includes(one.sku) && !one.paused_until && !isOver(one.last_day))
+    .filter(one => one.sku && !isDecided(one.sku) && !one.paused_until && !isOver(one.last_day))
     .map(one => {
       const left = one.uses_left - (useOf(one.package, one.lot)?.uses ?? 0)
       return { ...one, uses: Math.min(left, piecesToPay(one.sku)) }
@@ -155,7 +159,7 @@ export function packageToOffer() {
 }
 
 export const useOffered = ({ package: id, name, sku, lot, uses_left: most, uses }) =>
-  addUse({ id, name, sku, lot, most }, uses)
+  addUse({ id, name, sku, lot, most, isOffered: true }, uses)
 
 export const declineOffered = ({ sku }) => edit(({ declined }) => declined.push(sku))
 

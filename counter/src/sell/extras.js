@@ -2,7 +2,8 @@
 //
 //   {kind: 'membership', id, name, price, isAgreed?}   without `isAgreed`, the host sets the price
 //   {kind: 'package', id, name, price}
-//   {kind: 'use', id, name, uses, most, sku?, lot?}   without `lot`, it is a use of a package that is being bought
+//   {kind: 'use', id, name, uses, most, sku?, lot?}   without `lot`, it is a use of a package that is being bought;
+//                                                     with `isOffered`, Payment has proposed it
 //
 // Each has a `key`, by which its tenders name it. It may also have the fields of `creditOf()`.
 import { creditOf } from '../parts/staff.js'
