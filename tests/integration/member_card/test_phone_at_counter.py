@@ -155,6 +155,7 @@ class PhoneAtCounter(PaymentCase):
         host, member = self.chain.store("0101"), self.member_with_pass(19000)  # the store keeps 12667
         self.chain.set_quota("queued", 200000)
         self.addCleanup(self.chain.set_quota, "queued", 0)
+        wait_until(lambda: self.chain.till("0101", "GET", "/v1/queued-orders")[2]["queued"]["enabled"])
         self.chain.wait_at_rest()
         code = self.read_screen()
         self.chain.till("0101", "POST", "/v1/sales",
