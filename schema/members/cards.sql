@@ -1598,11 +1598,37 @@ BEGIN
 END
 $$;
 
--- Returns the fen that an account and those merged with it have: balance, packages, and unused days of memberships.
+-- Returns the expired principal that a user could revive for these accounts, as hq/core/revival.h computes it. It is
+-- in the effects (15) whose unit (2) is value (1). A late booking counts if what it lacked (5) has expired (3).
+CREATE OR REPLACE FUNCTION trib.expired_principal(kin uuid[]) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
+		SELECT greatest(-sum(trib.sint_of(effect, 3)), 0)
+		FROM unnest(kin) k, LATERAL (
+			SELECT store, incarnation, seq, kind, bytes
+			FROM trib.account_entry
+			WHERE of = k AND kind = ANY (trib.kind_nos('expired', 'revived', 'booked_late'))
+			OFFSET 0 -- keeps it one lookup by index for each account
+		) j, trib.fields_of(j.bytes, 15) effect
+		WHERE trib.int_of(effect, 2) = 1 AND trib.is_booked(j.store, j.incarnation, j.seq)
+			AND (j.kind <> trib.kind_no('booked_late') OR trib.int_of(trib.field_of(j.bytes, j.kind), 5) = 3)
+	);
+END
+$$;
+
+-- Returns the fen that an account and those merged with it can use: balance, packages, and days of memberships.
 CREATE OR REPLACE FUNCTION trib.value_left(of uuid) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN (SELECT coalesce(sum(principal + bonus), 0) FROM trib.held_by(trib.kin(of)))
-		+ trib.package_value(trib.kin(of)) + trib.refundable_memberships(of);
+		+ trib.package_value(trib.kin(of)) + trib.membership_value(of);
+END
+$$;
+
+-- Returns the fen that a customer would lose with the account, without points (IC8). Each control that depends on an
+-- account's value calls this.
+CREATE OR REPLACE FUNCTION trib.worth(of uuid) RETURNS bigint LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+	RETURN trib.value_left(of) + trib.expired_principal(trib.kin(of));
 END
 $$;
 

@@ -99,7 +99,7 @@ LANGUAGE plpgsql STABLE SET enable_seqscan = off SET plan_cache_mode = force_gen
 DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
-	RETURN NOT trib.has_open_items(kin) AND NOT trib.has_activity(kin, since);
+	RETURN NOT trib.has_open_items(kin) AND NOT trib.has_activity(kin, since) AND trib.worth(of) = 0;
 END
 $$;
 

@@ -408,6 +408,58 @@ BEGIN
 END
 $$;
 
+-- Returns the fen for which the newest rules would sell so many days of a tier: by its longest plan that is no longer,
+-- or else by its shortest one. Returns 0 if the tier has no plan.
+CREATE OR REPLACE FUNCTION trib.price_of_days(of_tier text, n bigint) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	IF n <= 0 THEN
+		RETURN 0;
+	END IF;
+	RETURN greatest(0, (
+		SELECT round((p->>'price')::numeric * n / days)
+		FROM (SELECT parts FROM trib.rule_set ORDER BY version DESC LIMIT 1) newest,
+			jsonb_path_query(trib.rule_file(parts), '$.memberships[*]') p,
+			coalesce(nullif((p->>'days')::integer, 0), (p->>'months')::integer * 365 / 12) days
+		WHERE p->>'tier' = of_tier
+		ORDER BY days > n, abs(days - n), (p->>'price')::numeric DESC
+		LIMIT 1
+	));
+END
+$$;
+
+-- Returns the fen that an extension by `n` days gives to the `periods` of a row of trib.pause_change.
+CREATE OR REPLACE FUNCTION trib.price_of_extension(periods bigint[], n bigint) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT coalesce(sum(trib.price_of_days(m.tier, n)), 0)::bigint
+	FROM generate_series(1, cardinality(periods), 4) i, LATERAL (
+		SELECT tier
+		FROM trib.membership_origin
+		WHERE (store, incarnation, seq) = (periods[i], periods[i + 1], periods[i + 2])
+		OFFSET 0 -- keeps the lookup by index
+	) m
+$$;
+
+-- Returns the fen that the memberships of an account, and of those merged with it, are worth after today. Sold days
+-- count as their refund. Imported days and those of extensions have no refund, and count at the price of their plan,
+-- but at least as 1 fen each.
+CREATE OR REPLACE FUNCTION trib.membership_value(of uuid)
+RETURNS bigint
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+	today date := trib.chain_today();
+BEGIN
+	RETURN trib.refundable_memberships(of) + (
+		SELECT coalesce(sum(greatest(trib.price_of_days(tier, unsold), unsold)), 0)
+		FROM unnest(trib.kin(of)) k,
+			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,
+			greatest(last_day - greatest(upper(paid_days) - 1, today), 0) free_days,
+			daterange(today, greatest(today, last_day), '(]') ahead,
+			trib.count_all_days(CASE store WHEN 0 THEN paid_days * multirange(ahead) ELSE '{}' END) imported,
+			LATERAL (SELECT free_days + imported) x(unsold)
+		WHERE last_day > today AND last_day >= first_day
+	);
+END
+$$;
+
 -- Returns what is not earned yet of all memberships, at the end of today.
 CREATE OR REPLACE FUNCTION trib.unearned_now() RETURNS numeric LANGUAGE sql STABLE AS $$
 	SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today)), 0)

@@ -28,17 +28,16 @@ CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.subject::i
 		'may_have_member', trib.may_have_member(a.account),
 		'sealed_member', trib.member_of(a.account),
 		'card', (SELECT masked FROM trib.cards_of(a.account) ORDER BY state, since DESC LIMIT 1),
-		-- Whoever gets the card also gets its packages.
-		'balance', held.balance + CASE
-			WHEN p.kind IN ('unblock', 'replace', 'link', 'pin')
-				THEN trib.package_value(trib.kin(a.account))
-			ELSE 0
+		-- Whoever gets the card also gets its packages and memberships.
+		'balance', CASE
+			WHEN p.kind IN ('unblock', 'replace', 'link', 'pin') THEN trib.worth(a.account)
+			ELSE held.balance
 		END,
 		'points', held.points,
 		-- A merge also moves what is not in the balance. Unit 3 is uses.
 		'items', CASE p.kind WHEN 'merge' THEN jsonb_build_object(
 			'packages', trib.package_value(trib.kin(a.account)),
-			'memberships', trib.refundable_memberships(a.account)::int8,
+			'memberships', trib.membership_value(a.account),
 			'coupons', (
 				SELECT count(*)
 				FROM trib.item_slice s

@@ -188,4 +188,4 @@ WHERE (
 		OR (SELECT status = 'closed' FROM trib.account WHERE account = trib.root(@account::uuid))
 	)
 	AND EXISTS (SELECT FROM trib.member_change WHERE account = trib.root(@account::uuid))
-	AND trib.value_left(@account::uuid) > 0;
+	AND trib.worth(@account::uuid) > 0;

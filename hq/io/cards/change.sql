@@ -5,8 +5,7 @@
 --   pause_facts, today, pauses_in_year, is_pause_repeated, entries_today
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
--- means no card. `is_due` says that a block of one of the account's cards is due. `value` includes what the
--- account's memberships would pay back, because whoever gets the card can have them refunded (IC8).
+-- means no card. `is_due` says that a block of one of the account's cards is due.
 SELECT a.account,
 	trib.status_of(a.account) = 'blocked',
 	(
@@ -25,8 +24,8 @@ SELECT a.account,
 	CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END,
 	a.has_pin AND a.pin_sealed IS DISTINCT FROM '',
 	a.home_store,
-	coalesce(held.value, 0) + trib.refundable_memberships(a.account) + trib.package_value(trib.kin(a.account)),
-	held.points,
+	trib.worth(a.account),
+	(SELECT sum(points) FROM trib.held_by(trib.kin(a.account))),
 	coalesce(trib.store_quota('card_changes', q.store) - trib.changes_in_a_day(q.store, false), 1), -- 1: no limit
 	(
 		SELECT bool_or(d.fingerprint = q.fingerprint AND (
@@ -55,7 +54,6 @@ FROM jsonb_to_recordset(@sides::jsonb)
 		of_store text, of_incarnation int8, of_seq int8,
 		fingerprint bytea, phone bytea, no_phone bytea, pause jsonb)
 LEFT JOIN trib.account a ON a.account = trib.account_of(q.id),
-LATERAL (SELECT sum(principal + bonus) AS value, sum(points) AS points FROM trib.held_by(trib.kin(a.account))) held,
 LATERAL (
 	SELECT (array_agg(card) FILTER (WHERE fits))[1] AS card,
 		max(state) FILTER (WHERE fits) AS state,
