@@ -33,6 +33,7 @@ CREATE TABLE trib.account (
 	has_member boolean,            -- its limits depend on this; null: the opening does not say
 	merged_into uuid CHECK (merged_into <> account),
 	pin_no bigint,                 -- of the decision that set the PIN; an empty pin_sealed: one must be set
+	unproven_at timestamptz,       -- of its last change without the customer's proof or an approval (IC8)
 	is_taken_over boolean NOT NULL DEFAULT false,
 	old_system integer,            -- the store in whose old system its money is
 	is_sent_back boolean NOT NULL DEFAULT false,

@@ -74,7 +74,7 @@ CREATE TYPE trib.card_item AS (
 	paid_tier text, paid_from integer, paid_until integer, is_prefunded boolean, is_again boolean,
 	receipt bigint[], amount bigint, seq bigint, business_day integer, days_used integer,
 	put_back bigint[], returned bytea, pause jsonb, transfer jsonb,
-	lane bigint, rule text, issued_on integer, campaign text, call_key text
+	lane bigint, rule text, issued_on integer, campaign text, call_key text, is_unproven boolean
 );
 
 -- The cards of the old system, as they were taken over last.

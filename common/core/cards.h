@@ -90,6 +90,16 @@ static inline bool card_action_is_pause(Trib__V1__CardAction action)
 	       action <= TRIB__V1__CARD_ACTION__CARD_EXTEND;
 }
 
+/* IC8 A change without the customer's proof was counted with the account's worth at that time. For so long, the PIN or
+ * card that it has given authorises nothing that would move or pay out more. */
+#define CARD_UNPROVEN_MS (INT64_C(7) * 24 * 3600 * 1000)
+
+/* Whether such a change, made at `unproven_ms` or never (0), still restricts its account. */
+static inline bool card_is_unproven(int64_t unproven_ms, int64_t now_ms)
+{
+	return unproven_ms != 0 && unproven_ms > now_ms - CARD_UNPROVEN_MS;
+}
+
 /* The Luhn check digit for these n digits. */
 char card_check_digit(const char *digits, size_t n);
 

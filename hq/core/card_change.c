@@ -144,9 +144,20 @@ static enum card_outcome judge_proof(const struct card_case *c)
 	return c->other.has_pin && !c->other.is_pin_right ? CARD_NEEDS_INTO_PIN : CARD_DONE;
 }
 
+/* Whether the change would rest on a PIN or a card that may be a thief's. */
+static bool rests_on_unproven(const struct card_case *c)
+{
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_MERGE)
+		return c->own.is_unproven || c->other.is_unproven;
+	return c->own.is_unproven && (c->action == TRIB__V1__CARD_ACTION__CARD_TRANSFER ||
+				      c->action == TRIB__V1__CARD_ACTION__CARD_LINK ||
+				      c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE ||
+				      c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE);
+}
+
 enum card_outcome card_change_decide(const struct card_case *c)
 {
-	enum card_outcome sense = judge_sense(c);
+	enum card_outcome sense = judge_sense(c), proof;
 
 	if (!c->is_from_store)
 		return sense == CARD_DONE && c->needs_approval ? judge_unapproved(c) : sense;
@@ -154,7 +165,10 @@ enum card_outcome card_change_decide(const struct card_case *c)
 		return c->is_same_order ? CARD_DONE_BEFORE : CARD_ORDER_CONFLICT;
 	if (sense != CARD_DONE)
 		return sense;
-	return c->changes_left > 0 ? judge_proof(c) : CARD_TOO_OFTEN;
+	if (c->changes_left <= 0)
+		return CARD_TOO_OFTEN;
+	proof = judge_proof(c);
+	return proof == CARD_DONE && rests_on_unproven(c) ? judge_small(c) : proof;
 }
 
 int64_t card_change_amount(int64_t balance)

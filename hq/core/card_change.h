@@ -17,6 +17,9 @@
  *   transfer    the giver's PIN; if there is none, the card      approval: see transfer_decide()
  *   merge       both cards, and their PINs                       approval, which the caller checks
  *
+ * For seven days after a change that was made for a small account, a till also needs a small account for
+ * a transfer, a merge, a link or a replacement. Otherwise a thief could wait for the owner's next top-up.
+ *
  * A blocked card was reported lost, so showing it proves nothing. For cards that come from an old
  * system, that system's password counts as a forgotten PIN, and a balance that is still in that
  * system counts as above the limit. */
@@ -37,6 +40,7 @@ struct card_side {
 	int64_t n_cards;
 	bool has_pin, needs_pin; /* one that can be checked; one must be set */
 	bool is_pin_given, is_pin_right;
+	bool is_unproven; /* see card_is_unproven() */
 };
 
 struct card_case {

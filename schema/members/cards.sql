@@ -855,6 +855,11 @@ BEGIN
 		WHERE account = stays AND coalesce(pin_no, 0) < i.no;
 		UPDATE trib.pin_count SET failures = 0 WHERE account = stays;
 	END IF;
+	IF i.is_unproven THEN
+		UPDATE trib.account
+		SET unproven_at = greatest(unproven_at, to_timestamp(i.at_ms / 1000.0))
+		WHERE account = trib.root(stays);
+	END IF;
 	IF i.what = 'send_back' AND NOT trib.is_imported_since(i) THEN
 		UPDATE trib.account
 		SET is_sent_back = true, old_system = (SELECT store FROM trib.taken WHERE card = i.card)

@@ -333,6 +333,7 @@ enum agent_payout {
 	AGENT_PAYOUT_CANCEL,
 	AGENT_PAYOUT_WITHOUT_CARD,
 	AGENT_PAYOUT_OTHER_CARD,
+	AGENT_PAYOUT_UNPROVEN, /* only HQ may pay it */
 	AGENT_PAYOUT_TO_PAYER, /* it cannot be cancelled */
 };
 

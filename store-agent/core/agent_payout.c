@@ -18,10 +18,13 @@
  *   cancel of an order that succeeded          CT6   on a counter's lane, also the right `refund`
  *   order that collects by the tender `other`    IC19  on a counter's lane, the right `manage`
  *
+ * A card or PIN that was given without proof does not serve for money that has arrived since, for seven days (IC8).
+ *
  * A lane for `online` needs nothing for its own top-ups, since the money returns to the payer.
  *
  * A refusal writes no entry, except for a wrong PIN. So the order can be sent again, and an order
  * whose cancel was refused stands. */
+#include "common/core/cards.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/membership.h"
 #include "store-agent/core/agent_internal.h"
@@ -76,6 +79,37 @@ static enum code judge_card(const struct agent_case *x)
 				  "must belong to the account that got the money"));
 }
 
+bool agent_is_recent(int64_t at_ms, int64_t wall_ms)
+{
+	return at_ms >= wall_ms - OWN_CANCEL_MS && at_ms <= wall_ms + AGENT_CLOCK_TOLERANCE_MS;
+}
+
+/* Whether the command's lane made the order on this host, at most ten minutes ago.
+ *
+ * While the clock is untrusted, the time continues from the last entry, and lacks the time for
+ * which the host was off. So the age of an order from before the agent's start is then unknown. A
+ * clock that was moved backwards makes the age negative; we accept only a small correction. */
+static bool is_own_and_recent(const struct agent_case *x)
+{
+	const Trib__V1__Entry *of = x->l->receipt;
+	const struct agent *a = x->a;
+
+	if (of == NULL || of->incarnation != a->id.incarnation || of->lane != x->c->lane)
+		return false;
+	if (a->clock.level > 0 && of->seq <= a->start_seq)
+		return false;
+	return agent_is_recent(of->wall_ms, x->t->wall_ms);
+}
+
+/* IC8 Whether the money has arrived after a change that was counted without it. */
+static bool is_uncounted(const struct agent_case *x)
+{
+	int64_t unproven_ms = x->l->account->cards.unproven_ms;
+
+	return card_is_unproven(unproven_ms, x->t->wall_ms) && x->l->receipt != NULL &&
+	       x->l->receipt->wall_ms > unproven_ms && !is_own_and_recent(x);
+}
+
 /* The customer's part of a payout: a card of the account, and the PIN. */
 static enum code judge_proof(const struct agent_case *x)
 {
@@ -83,6 +117,8 @@ static enum code judge_proof(const struct agent_case *x)
 
 	if (code != CODE_OK)
 		return code;
+	if (is_uncounted(x))
+		return refuse_lane(x->c, AGENT_PAYOUT_UNPROVEN, x->out);
 	if (x->l->card.n == 1) /* so that HQ can report a card that was blocked meanwhile */
 		agent_bytes_set(&x->e->has_card, &x->e->card, x->l->card.id, ACCOUNT_ID_BYTES);
 	return agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
@@ -109,28 +145,6 @@ bool agent_is_gesture(const struct agent_case *x)
 		return false;
 	m = memberships_find(l->account->memberships, l->receipt, l->receipt_refunded);
 	return !m.has_days_used && m.ends >= x->t->business_day;
-}
-
-bool agent_is_recent(int64_t at_ms, int64_t wall_ms)
-{
-	return at_ms >= wall_ms - OWN_CANCEL_MS && at_ms <= wall_ms + AGENT_CLOCK_TOLERANCE_MS;
-}
-
-/* Whether the command's lane made the order on this host, at most ten minutes ago.
- *
- * While the clock is untrusted, the time continues from the last entry, and lacks the time for
- * which the host was off. So the age of an order from before the agent's start is then unknown. A
- * clock that was moved backwards makes the age negative; we accept only a small correction. */
-static bool is_own_and_recent(const struct agent_case *x)
-{
-	const Trib__V1__Entry *of = x->l->receipt;
-	const struct agent *a = x->a;
-
-	if (of == NULL || of->incarnation != a->id.incarnation || of->lane != x->c->lane)
-		return false;
-	if (a->clock.level > 0 && of->seq <= a->start_seq)
-		return false;
-	return agent_is_recent(of->wall_ms, x->t->wall_ms);
 }
 
 /* Whether the entry pays back days of a membership that are over. A till can still cancel a sale whose

@@ -104,6 +104,7 @@ struct account_cards {
 	uint8_t merged_into[ACCOUNT_ID_BYTES];
 	char old_system[16]; /* "": the money is in this system */
 	uint64_t pin_no;
+	int64_t unproven_ms;
 	int64_t refilled_ms; /* when HQ granted value to this store without a want; 0: never */
 };
 

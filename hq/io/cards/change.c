@@ -79,6 +79,11 @@ static bool is_same_pin(const struct change *x, const PGresult *r, int row)
 	return strcmp(pg_text(r, row, READ_PIN), pg_text(x->rows, row, READ_PIN)) == 0;
 }
 
+static bool is_unproven(const PGresult *r, int row)
+{
+	return card_is_unproven(pg_int(r, row, READ_UNPROVEN_MS), hq_wall_ms());
+}
+
 static struct card_side side_of(const struct change *x, const PGresult *r, int row)
 {
 	return (struct card_side){
@@ -92,6 +97,7 @@ static struct card_side side_of(const struct change *x, const PGresult *r, int r
 		.needs_pin = !pg_bool(r, row, READ_HAS_PIN) && !pg_null(r, row, READ_PIN),
 		.is_pin_given = pin_of(x, row) != NULL,
 		.is_pin_right = x->is_tried[row] && is_same_pin(x, r, row),
+		.is_unproven = is_unproven(r, row),
 	};
 }
 
@@ -103,9 +109,19 @@ int64_t cards_balance(const struct hqd *h, int64_t value, int64_t points)
 	return value < INT64_MAX - worth ? value + worth : INT64_MAX;
 }
 
+/* Of a merge, only the accounts count whose owners may not have agreed. */
 static int64_t balance_of(const struct change *x, const PGresult *r)
 {
-	return cards_balance(x->h, pg_int(r, OWN, READ_VALUE), pg_int(r, OWN, READ_POINTS));
+	bool is_merge = x->r.action == TRIB__V1__CARD_ACTION__CARD_MERGE;
+	int64_t value = 0, points = 0;
+
+	for (int row = OWN; row <= OTHER; row++) {
+		if (is_merge ? !is_unproven(r, row) : row == OTHER)
+			continue;
+		value += pg_int(r, row, READ_VALUE);
+		points += pg_int(r, row, READ_POINTS);
+	}
+	return cards_balance(x->h, value, points);
 }
 
 static enum card_outcome judge(const struct change *x, const PGresult *r)
@@ -250,6 +266,8 @@ static void add_entry(struct change *x, struct card_batch *b)
 	set_asker(x, &e);
 	cards_set_id(&e.has_card, &e.card, x->card);
 	c.action = x->r.action;
+	c.has_is_unproven = c.is_unproven =
+		x->is_counted && !x->is_code_tried && !card_action_is_pause(c.action);
 	if (c.action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
 		x->result.account = x->found[OTHER];
 		cards_set_id(&c.has_into, &c.into, x->found[OTHER]);

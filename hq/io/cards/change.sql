@@ -1,7 +1,7 @@
 -- name: read(sides)
 -- columns: account, is_blocked, transfer,
 --   is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
---   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new, small_changes,
+--   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new, unproven_ms, small_changes,
 --   pause_facts, today, pauses_in_year, is_pause_repeated, entries_today
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
@@ -46,6 +46,7 @@ SELECT a.account,
 		WHERE d.account = ANY (trib.kin(a.account)) AND d.action IN ('pin', 'merge') AND d.store IS NOT NULL
 			AND d.at > now() - interval '7 days'
 	),
+	(extract(epoch FROM a.unproven_at) * 1000)::int8,
 	trib.store_quota('small_changes', q.store), -- null: no limit
 	pause.facts, pause.today, pause.n_in_year AS pauses_in_year, pause.is_repeated AS is_pause_repeated,
 	pause.entries AS entries_today

@@ -47,6 +47,8 @@ static void set_changed(json_t *item, const Trib__V1__CardChanged *c)
 			      c->has_pin_sealed ?
 				      sqljson_bytea(c->pin_sealed.data, c->pin_sealed.len) :
 				      NULL));
+	if (c->is_unproven)
+		sqljson_set(item, json_pack("{s:b}", "is_unproven", true));
 	if (c->pause != NULL)
 		set_pause(item, c->pause);
 	if (c->new_card_masked != NULL)

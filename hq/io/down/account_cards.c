@@ -64,6 +64,8 @@ void account_view_cards(const struct account_view *v, Trib__V1__AccountFacts *f,
 	m->has_pin_no = m->pin_no != 0;
 	m->has_needs_pin = m->needs_pin = pg_bool(r, v->first, VIEW_NEEDS_PIN);
 	m->has_is_sent_back = m->is_sent_back = pg_bool(r, v->first, VIEW_IS_SENT_BACK);
+	m->unproven_ms = pg_int(r, v->first, VIEW_UNPROVEN_MS);
+	m->has_unproven_ms = m->unproven_ms != 0;
 	if (!pg_null(r, v->first, VIEW_OLD_SYSTEM_CODE))
 		m->old_system = PQgetvalue(r, v->first, VIEW_OLD_SYSTEM_CODE);
 }

@@ -218,7 +218,7 @@ SELECT w.n, a.account_type, trib.earned_tier(a.tier, st.paid_tiers, st.earned_ti
 		WHEN a.is_taken_over THEN ''
 	END,
 	a.merged_into, a.pin_no, a.pin_sealed = '', (SELECT code FROM trib.store WHERE store = a.old_system),
-	a.is_sent_back,
+	a.is_sent_back, (extract(epoch FROM a.unproven_at) * 1000)::int8,
 	-- The slices include the reader's journal and its down log up to these positions.
 	reader.booked_seq, reader.down_seq,
 	-- The columns above describe the account, and most of those below a slice. If `lot` is null, the row is a sum.
@@ -300,7 +300,7 @@ ORDER BY w.n, x.node
 -- columns: n, account_type, tier, paid_tiers,
 --   tier_no, has_bought, status, home_code, has_pin, pin_sealed, pin_failures,
 --   pin_lock_ms, is_home, has_member, home_store, usual_code, is_usual, points_passed, account, cards, merged_into,
---   pin_no, needs_pin, old_system_code, is_sent_back, booked_seq, down_seq,
+--   pin_no, needs_pin, old_system_code, is_sent_back, unproven_ms, booked_seq, down_seq,
 --   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
 --   principal_expires, is_crowded, hq_bears, issuer_bears, own, fetched_left, fetched_own_left, fetched_points_left,
 --   is_sweep_awaited, is_lot_given, memberships, item, per_use, last_day, is_transferred

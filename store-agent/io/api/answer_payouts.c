@@ -32,6 +32,9 @@ static const struct payout_text {
 	[AGENT_PAYOUT_OTHER_CARD] = { "这笔钱不在这张卡上。请顾客出示当时入账的那张卡。",
 				      "This money was not put onto this card. Ask for the card that "
 				      "received it." },
+	[AGENT_PAYOUT_UNPROVEN] = { "此账户近 7 天内未经核验就重设过密码或补过卡，此后入账的钱须由总部客服退还。",
+				    "This account got a new PIN or card without proof in the last 7 days. Only "
+				    "support at HQ can pay back what it has received since." },
 	[AGENT_PAYOUT_TO_PAYER] = { "这笔退款仍然有效，不能取消：其"
 				    "中扫付款码收的款会原路退回，请勿另付；现金等其余部分照常退给顾客。",
 				    "This refund stands. What a payment code has paid goes back to the payer: "

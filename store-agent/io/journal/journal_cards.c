@@ -228,6 +228,7 @@ int journal_put_account_cards(struct journal *j)
 	journal_bind_text(st, 5, x->old_system);
 	journal_bind_int(st, 6, x->is_sent_back);
 	journal_bind_int(st, 7, x->refilled_ms);
+	journal_bind_int(st, 8, x->unproven_ms);
 	return journal_write(j, st);
 }
 
@@ -269,6 +270,8 @@ int journal_put_card_facts(struct journal *j, const Trib__V1__AccountFacts *f, b
 		x->needs_pin = reported->needs_pin;
 		r = journal_set_pin(j, j->account.id, "");
 	}
+	if (reported->unproven_ms > x->unproven_ms)
+		x->unproven_ms = reported->unproven_ms;
 	if (is_new) {
 		x->is_sent_back = reported->is_sent_back;
 		snprintf(x->old_system, sizeof(x->old_system), "%s",

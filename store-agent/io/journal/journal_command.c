@@ -170,6 +170,7 @@ static void cards_read(sqlite3_stmt *st, int first, struct account_cards *ret)
 	text_copy(ret->old_system, sizeof(ret->old_system), st, first + 3);
 	ret->is_sent_back = sqlite3_column_int(st, first + 4) != 0;
 	ret->refilled_ms = sqlite3_column_int64(st, first + 5);
+	ret->unproven_ms = sqlite3_column_int64(st, first + 6);
 }
 
 bool journal_account_read(struct journal *j, const void *id)
@@ -208,9 +209,9 @@ bool journal_account_read(struct journal *j, const void *id)
 		a->is_first_purchase = !a->has_bought;
 	}
 	cards_read(st, 18, &a->cards);
-	has_item_lots = sqlite3_column_int(st, 24) != 0;
-	a->usual_store = sqlite3_column_int(st, 25);
-	text_copy(paid_tiers, sizeof(paid_tiers), st, 26);
+	has_item_lots = sqlite3_column_int(st, 25) != 0;
+	a->usual_store = sqlite3_column_int(st, 26);
+	text_copy(paid_tiers, sizeof(paid_tiers), st, 27);
 	tier_list_parse(paid_tiers, &a->paid_tiers);
 	journal_reset(st);
 	slices_read(j, a);

@@ -99,8 +99,8 @@
 		       "facts_as_of_ms, elsewhere_principal, elsewhere_bonus, elsewhere_points, "  \
 		       "pin_verifier, pin_failures, pin_locked_until_ms, facts_down_seq, "         \
 		       "has_member, tier_no, tier_seq, has_bought, merged_into, pin_no, "          \
-		       "needs_pin, old_system, is_sent_back, refilled_ms, has_item_lots, "         \
-		       "usual_store, paid_tiers "                                                  \
+		       "needs_pin, old_system, is_sent_back, refilled_ms, unproven_ms, "           \
+		       "has_item_lots, usual_store, paid_tiers "                                   \
 		       "FROM account LEFT JOIN account_cards USING (account) WHERE account = ?1")  \
 	X(ACCOUNT_OF_CARD, "SELECT account FROM card WHERE card_no = ?1")                          \
 	X(ACCOUNT_PUT, "INSERT INTO account (account, type, tier, status, points_owed, "           \
@@ -193,8 +193,8 @@
 		       "AND merged_into IS NOT NULL")                                              \
 	X(ACCOUNT_CARDS_PUT,                                                                       \
 	  "REPLACE INTO account_cards (account, merged_into, pin_no, needs_pin, old_system, "      \
-	  "is_sent_back, refilled_ms) "                                                            \
-	  "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")                                                   \
+	  "is_sent_back, refilled_ms, unproven_ms) "                                               \
+	  "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)")                                               \
 	X(CARD_ALL, "SELECT card_no FROM card WHERE account = ?1 ORDER BY card_no")                \
 	X(SLICE_ALL, "SELECT " JOURNAL_SLICE_COLUMNS " FROM slice WHERE account = ?1")             \
 	X(SLICE_PUT,                                                                               \

@@ -186,7 +186,8 @@ CREATE TABLE account_cards (
   needs_pin INTEGER NOT NULL DEFAULT 0,
   old_system TEXT,
   is_sent_back INTEGER NOT NULL DEFAULT 0,
-  refilled_ms INTEGER NOT NULL DEFAULT 0
+  refilled_ms INTEGER NOT NULL DEFAULT 0,
+  unproven_ms INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX account_merged ON account_cards (merged_into) WHERE merged_into IS NOT NULL;
 
