@@ -31,7 +31,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('rewards', 'store', 'count', 'day', 'alert', 50, 95), -- for the accounts that it has opened lately
 	('small_changes', 'store', 'fen', 'day', 'refused', 200000, 100),
 	('card_changes', 'store', 'count', 'day', 'refused', 200, 110),
-	('awards', 'store', 'count', 'day', 'refused', 5, 115), -- extensions
+	('awards', 'store', 'fen', 'day', 'refused', 100000, 115), -- extensions
 	('blocks', 'store', 'count', 'day', 'refused', 200, 120),
 	('added_pins', 'store', 'count', 'day', 'refused', 10, 125), -- by opening existing cards again
 	('wrong_pins', 'store', 'count', 'hour', 'refused', 20, 130),
@@ -47,7 +47,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('small_changes', 'user', 'fen', 'day', 'refused', 1000000, 200),
 	('revived', 'user', 'fen', 'day', 'refused', 200000, 203), -- expired principal
 	('cancelled_packages', 'user', 'fen', 'day', 'refused', 1000000, 204), -- at HQ, without approval
-	('awards', 'user', 'count', 'day', 'refused', 20, 206), -- tiers given by hand, and extensions
+	('awards', 'user', 'fen', 'day', 'refused', 400000, 206), -- tiers given by hand, and extensions
 	('coupons', 'user', 'count', 'day', 'refused', 200, 207),
 	('member_records', 'user', 'count', 'day', 'refused', 50, 210),
 	('member_lookups', 'user', 'count', 'day', 'refused', 1000, 215), -- searches by phone, and records viewed

@@ -175,15 +175,13 @@ static enum card_outcome decide_pause(const struct pause_case *c, Trib__V1__Paus
 		return CARD_PAUSE_OVERLAPS;
 	if (c->n_in_year >= PAUSES_IN_A_YEAR || !fits_in_facts(c))
 		return CARD_PAUSE_TOO_OFTEN;
-	if (is_extension(c) && !c->is_counted)
-		return CARD_NEEDS_QUOTA;
 	m->first_day = (int32_t)first;
 	m->last_day = (int32_t)(first + days - 1);
 	m->tier = r->tier;
 	m->lot = r->lot;
 	m->has_lot = r->lot != 0;
 	name_targets(c, m);
-	return CARD_DONE;
+	return is_extension(c) && !c->is_counted ? CARD_NEEDS_QUOTA : CARD_DONE;
 }
 
 static void add_ended(Trib__V1__PauseChange *m, int64_t no)

@@ -36,8 +36,8 @@ struct pause_change {
 	int64_t periods[4 * PAUSES_IN_FACTS], lots[PAUSES_IN_FACTS], ended[PAUSES_IN_FACTS];
 };
 
-/* CARD_DONE: ret->m goes into the entry. CARD_NEEDS_QUOTA: count the extension, and call again if it
- * fits. Any other outcome is a refusal. */
+/* CARD_DONE: ret->m goes into the entry. CARD_NEEDS_QUOTA: count the extension in ret->m, and call
+ * again if it fits. Any other outcome is a refusal. */
 enum card_outcome pause_change_decide(const struct pause_case *c, struct pause_change *ret);
 
 #endif

@@ -438,6 +438,14 @@ CREATE OR REPLACE FUNCTION trib.price_of_extension(periods bigint[], n bigint) R
 	) m
 $$;
 
+-- Counts free days that are worth `fen` against the quota `awards`, and returns whether they fit. Each act counts as at
+-- least 200 yuan, because a tier without a plan, or more time for a package, has no price.
+CREATE OR REPLACE FUNCTION trib.count_award(of_scope text, of_subject text, fen bigint, of_item text DEFAULT NULL)
+RETURNS boolean
+LANGUAGE sql AS $$
+	SELECT trib.quota_take('awards', of_scope, of_subject, greatest(fen, 20000), of_item)
+$$;
+
 -- Returns the fen that the memberships of an account, and of those merged with it, are worth after today. Sold days
 -- count as their refund. Imported days and those of extensions have no refund, and count at the price of their plan,
 -- but at least as 1 fen each.

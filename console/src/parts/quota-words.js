@@ -17,6 +17,7 @@ const IN_FEN = [
   'subsidies',
   'small_changes',
   'revived',
+  'awards',
   'cancelled_packages',
   'page_packages',
 ]

@@ -59,6 +59,8 @@ SELECT json_build_object(
 )
 FROM page;
 
--- name: count_award(caller, account)
--- Returns whether the user's quota `awards` allows the award. An account counts once a day.
-SELECT trib.quota_take('awards', 'user', @caller, 1, trib.format_account(@account::uuid));
+-- name: count_award(caller, account, tier, until)
+-- Returns whether the user's quota `awards` allows the award. An account counts once a day, with its largest one.
+SELECT trib.count_award(
+	'user', @caller, trib.price_of_days(@tier, @until::date - trib.chain_today() + 1), trib.format_account(@account::uuid)
+);

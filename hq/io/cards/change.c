@@ -478,6 +478,21 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 		end(x, err, message);
 }
 
+static void count_extension(struct change *x, const char *scope, const char *subject)
+{
+	const Trib__V1__PauseChange *m = &x->pause.m;
+	struct sqltext periods = { 0 };
+	char days[16];
+
+	for (size_t i = 0; i < m->n_periods; i++)
+		sqltext_item_int(&periods, m->periods[i]);
+	sqltext_array_end(&periods);
+	snprintf(days, sizeof(days), "%d", m->last_day - m->first_day + 1);
+	db_query(x->h->actions, count_extension_sql, 4,
+		 (const char *const[]){ scope, subject, periods.data, days }, on_counted, x);
+	sqltext_finish(&periods);
+}
+
 /* The count is committed before the change. If HQ dies between them, the retry is not counted
  * again, because each account counts once a day. Only extensions count each time. */
 static void count_quota(struct change *x)
@@ -489,8 +504,7 @@ static void count_quota(struct change *x)
 	char balance[24];
 
 	if (x->r.action == TRIB__V1__CARD_ACTION__CARD_EXTEND) {
-		db_query(x->h->actions, "SELECT trib.quota_take('awards', $1, $2, 1)", 2,
-			 (const char *const[]){ scope, subject }, on_counted, x);
+		count_extension(x, scope, subject);
 		return;
 	}
 	snprintf(balance, sizeof(balance), "%lld",

@@ -77,6 +77,9 @@ LEFT JOIN LATERAL (
 ) pause ON true
 ORDER BY q.n
 
+-- name: count_extension(scope, subject, periods, days)
+SELECT trib.count_award(@scope, @subject, trib.price_of_extension(@periods::int8[], @days::int8))
+
 -- name: keep_phone(source, changes, account)
 -- Returns no row if the member was erased since `read`, because no store may attach a member again.
 SELECT trib.keep_members(@source, @changes) WHERE trib.member_of(@account::uuid) IS NOT NULL
