@@ -713,6 +713,7 @@ static const struct {
 	{ "loss.account_sales", "MANY SALES", "账户消费频繁", 0, OTHER },
 	{ "loss.queued_cancelled", "QUEUED, CANCELLED", "离线收单撤销", 2, OTHER },
 	{ "loss.queued_written_off", "WRITTEN OFF", "坏账核销", 1, OTHER },
+	{ "loss.free_days", "FREE DAYS", "免费延期", 1, OTHER },
 	{ "credit.sales", "SALES", "商品和服务", 0, MONEY },
 	{ "credit.uses", "USES", "扣次原价", 0, MONEY },
 	{ "credit.uses_paid", "USES AS PAID", "扣次实耗", 0, MONEY },

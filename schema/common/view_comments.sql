@@ -213,9 +213,11 @@ COMMENT ON VIEW book.journal_entry IS
 
 COMMENT ON VIEW book.loss_hit IS 'Each hit of loss prevention, by the present limits. 按现行限额判定的防损预警。';
 COMMENT ON COLUMN book.loss_hit.hit IS
-	'cashier_refunds, top_up_cancelled, account_sales, queued_cancelled or queued_written_off. 预警类型。';
-COMMENT ON COLUMN book.loss_hit.count IS 'How many refunds and cancellations, or sales. 退款和撤销笔数，或消费笔数。';
-COMMENT ON COLUMN book.loss_hit.amount IS 'What was refunded or cancelled, in fen. 退款和撤销金额（分）。';
+	'cashier_refunds, top_up_cancelled, account_sales, queued_cancelled, queued_written_off or free_days. 预警类型。';
+COMMENT ON COLUMN book.loss_hit.count IS
+	'How many refunds and cancellations, sales, or free days. 退款和撤销笔数、消费笔数或延期天数。';
+COMMENT ON COLUMN book.loss_hit.amount IS
+	'What was refunded or cancelled, or the free days'' price, in fen. 退款和撤销金额，或延期天数的价值（分）。';
 COMMENT ON COLUMN book.loss_hit.sales IS 'The cashier''s sales on that day, in fen. 该收银员当天的消费额（分）。';
 COMMENT ON COLUMN book.loss_hit.minutes IS 'From the top-up to its cancellation. 从充值到撤销的分钟数。';
 

@@ -700,6 +700,15 @@ LANGUAGE sql STABLE AS $$
 		) q,
 		trib.entry_at(l.store, q.n1::integer, q.n2) e
 	UNION ALL
+	SELECT 'free_days', p.first_day, l.store, d.by, p.account, NULL, days, trib.price_of_extension(p.periods, days),
+		NULL, NULL, NULL
+	FROM trib.pause_change p
+	JOIN trib.card_decision d USING (no)
+	JOIN trib.account a ON a.account = p.account
+	JOIN limits l ON l.store = coalesce(d.store, a.home_store)
+	CROSS JOIN LATERAL (SELECT p.last_day - p.first_day + 1) x(days)
+	WHERE p.action = 'extend' AND p.adds_to IS NULL AND p.first_day BETWEEN from_day AND to_day
+	UNION ALL
 	SELECT 'account_sales', b.day, b.store, NULL, b.account, NULL, b.count, NULL, NULL, NULL, NULL
 	FROM (
 		SELECT day, account, sum(orders) AS count, (array_agg(store ORDER BY orders DESC, store))[1] AS store
@@ -780,6 +789,7 @@ LANGUAGE sql STABLE AS $$
 			'top_up_cancelled', count(*) FILTER (WHERE kind = 'top_up_cancelled'),
 			'queued_cancelled', count(*) FILTER (WHERE kind = 'queued_cancelled'),
 			'queued_written_off', count(*) FILTER (WHERE kind = 'queued_written_off'),
+			'free_days', count(*) FILTER (WHERE kind = 'free_days'),
 			'account_sales', count(*) FILTER (WHERE kind = 'account_sales')
 		)
 	FROM (

@@ -1005,15 +1005,15 @@ components:
       properties:
         kind:
           type: string
-          enum: [cashier_refunds, top_up_cancelled, account_sales, queued_cancelled, queued_written_off]
+          enum: [cashier_refunds, top_up_cancelled, account_sales, queued_cancelled, queued_written_off, free_days]
         day: {type: string, format: date}
         store: {type: string}
         name: {$ref: '#/components/schemas/Text'}
         cashier: {type: string}
         cashier_name: {type: string}
         order_no: {type: string}
-        count: {type: integer}
-        amount: {type: integer, description: What was refunded or cancelled.}
+        count: {type: integer, description: 'Of `free_days`, the days.'}
+        amount: {type: integer, description: 'What was refunded or cancelled, or the price of the free days.'}
         approved_by: {type: string, description: Who has cancelled or written off the order that `cashier` had queued.}
         approver_name: {type: string}
         sales: {type: integer, description: The cashier's sales on that day.}

@@ -759,6 +759,7 @@ components:
         top_up_cancelled: {type: integer}
         queued_cancelled: {type: integer}
         queued_written_off: {type: integer}
+        free_days: {type: integer}
         account_sales: {type: integer}
 
     LossPreventionReport:
@@ -794,6 +795,7 @@ components:
               top_up_cancelled: {type: integer}
               queued_cancelled: {type: integer}
               queued_written_off: {type: integer}
+              free_days: {type: integer}
               account_sales: {type: integer}
               previous: {oneOf: [{$ref: '#/components/schemas/LossPreventionFigures'}, {type: 'null'}]}
         group_count: {type: integer, description: Also those beyond `limit`.}

@@ -36,8 +36,15 @@ const KINDS = {
     ),
   queued_cancelled: unpaid('被撤销', 'cancelled'),
   queued_written_off: unpaid('作为坏账核销', 'written off'),
+  free_days: hit =>
+    t(
+      `免费延期 ${hit.count} 天${hit.amount ? `，价值 ${money(hit.amount)}` : ''}，经办人 ${cashier(hit)}`,
+      `${hit.count} free days${hit.amount ? `, worth ${money(hit.amount)}` : ''}; given by ${cashier(hit)}`,
+    ),
   account_sales: hit => t(`同一账户一天内消费 ${hit.count} 笔`, `One account has ${hit.count} sales on one day`),
 }
+
+const WITHOUT_TRANSACTION = ['queued_cancelled', 'free_days']
 
 /* Only a user who may see accounts gets the account of a hit. */
 const Card = ({ hit }) =>
@@ -59,7 +66,7 @@ const hitColumns = () => [
     show: hit => html`<span>
       ${word('hit', hit.kind)}
       <small>${KINDS[hit.kind](hit)} <${Card} hit=${hit} /></small>
-      ${hit.kind !== 'queued_cancelled' && html`<${TransactionsLink} filters=${filtersOf(hit)} />`}
+      ${!WITHOUT_TRANSACTION.includes(hit.kind) && html`<${TransactionsLink} filters=${filtersOf(hit)} />`}
     </span>`,
     saved: [
       { title: t('预警', 'Hit'), kind: 'text', value: hit => word('hit', hit.kind) },
