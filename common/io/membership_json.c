@@ -77,20 +77,21 @@ static bool has_same(const json_t *x, const json_t *y, const char *field)
 	return json_equal(json_object_get(x, field), json_object_get(y, field)) != 0;
 }
 
-/* The list's item for this pause, which is added if necessary. The list is in order. */
+/* The list's item for this pause, which is added if necessary. The list is in order. Equal extensions add up, so each
+ * has its own item, which "no" identifies until the list is complete. */
 static json_t *list_pause(json_t *list, const Trib__V1__Pause *x)
 {
-	json_t *o = xcheck(json_pack("{s:o, s:o, s:i, s:b, s:[], s:[]}", "first_day",
+	json_t *o = xcheck(json_pack("{s:o, s:o, s:i, s:b, s:[], s:[], s:I}", "first_day",
 				     day_json(x->first_day), "last_day", day_json(x->last_day),
 				     "days", x->last_day - x->first_day + 1, "free", x->is_free,
-				     "tiers", "lots"));
+				     "tiers", "lots", "no", (json_int_t)(x->is_free ? x->no : 0)));
 	size_t at = 0;
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		json_t *other = json_array_get(list, i);
 
 		if (has_same(o, other, "first_day") && has_same(o, other, "days") &&
-		    has_same(o, other, "free")) {
+		    has_same(o, other, "no")) {
 			json_decref(o);
 			return other;
 		}
@@ -138,6 +139,8 @@ static void set_pauses(json_t *all, const Trib__V1__MembershipFacts *f, int32_t 
 		add_pauses(list, pauses_of_package(f, f->packages[i]->lot), today,
 			   f->packages[i]->last_day, "lots", lot);
 	}
+	for (size_t i = 0; i < json_array_size(list); i++)
+		(void)json_object_del(json_array_get(list, i), "no");
 	if (json_array_size(list) > 0 && json_object_set(all, "pauses", list) != 0)
 		abort();
 	json_decref(list);

@@ -106,7 +106,7 @@ export function Pauses({ data, reload }) {
   return html`<section class="card pauses">
     <h2>${t('暂停与延期', 'Pauses and extensions')}</h2>
     <${DataTable}
-      id=${row => JSON.stringify(row)}
+      id=${row => data.pauses.indexOf(row)}
       rows=${data.pauses ?? []}
       columns=${mayUse('change_cards') ? [...columns(data), ending] : columns(data)}
       empty=${t('目前没有暂停或延期。', 'None is running or planned.')}
