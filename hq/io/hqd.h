@@ -158,6 +158,7 @@ struct hq_stream {
 	bool is_health_unverified; /* a Health is in that queue, or in its thread */
 	struct store_health health; /* what that Health says */
 	int64_t health_ms; /* when it arrived, by hq_mono_ms(); 0: not in this process */
+	int64_t complete_ms; /* the last health_ms at which retention.c has found all its entries booked */
 	char software[SOFTWARE_MAX + 1];
 	int32_t first_region; /* of its certificate */
 	int32_t *moved_to; /* the regions that it has been in since; owned */

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/io/config/config.h"
 #include "common/io/date.h"
@@ -51,13 +52,28 @@ static int64_t wait_left_ms(const struct hqd *h)
 	       approval_file()->retention.run_ms;
 }
 
-/* Whether the store may have a top-up or a sale that the books lack. */
-static bool is_awaited(const struct hqd *h, const struct hq_stream *s, int64_t since_ms)
+/* Whether the store is online, and the books have all entries of its last report. */
+static bool is_complete(const struct hqd *h, const struct hq_stream *s)
 {
-	return s->is_active && s->node != 0 &&
-	       (!streams_is_reachable(h, s) || streams_is_overdue(h, s) ||
-		s->health_ms <= since_ms || hq_mono_ms() - s->health_ms > STREAMS_SILENCE_MS ||
-		s->stored_seq > s->up.durable.seq || s->health.queued_count > 0);
+	return streams_is_reachable(h, s) && !streams_is_overdue(h, s) &&
+	       !streams_is_closed(h, s) && s->health_ms != 0 &&
+	       hq_mono_ms() - s->health_ms <= STREAMS_SILENCE_MS &&
+	       s->stored_seq <= s->up.durable.seq;
+}
+
+/* A large chain is never complete at one moment, so each store's own moment is noted. */
+static void note_complete(const struct hqd *h)
+{
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		if (is_complete(h, h->streams[i]))
+			h->streams[i]->complete_ms = h->streams[i]->health_ms;
+	}
+}
+
+/* Whether the store may have a top-up or a sale from before the pass that the books lack. */
+static bool is_awaited(const struct hq_stream *s)
+{
+	return s->is_active && s->node != 0 && s->complete_ms <= job.pass.due_ms;
 }
 
 static bool are_books_verified(const struct hqd *h)
@@ -71,7 +87,7 @@ static bool may_erase(const struct hqd *h)
 	    approval_file()->retention.epoch != h->hq_epoch || !streams_is_clock_agreed(h))
 		return false;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		if (is_awaited(h, h->streams[i], job.pass.due_ms))
+		if (is_awaited(h->streams[i]))
 			return false;
 	}
 	return true;
@@ -209,6 +225,7 @@ static void run(void *ctx)
 		return;
 	}
 	count_time(r);
+	note_complete(h);
 	if (wait_left_ms(h) > 0)
 		job.pass.due_ms = hq_mono_ms();
 	job.pass.is_running = true;
@@ -270,10 +287,11 @@ json_t *retention_describe(const struct hqd *h)
 {
 	json_int_t years = approval_file()->retention.years;
 	json_t *awaited = xcheck(json_array());
+	bool is_due = strcmp(state_of(h), "due") == 0;
 	char day[DATE_TEXT_BYTES];
 
 	for (uint32_t i = 0; i < h->n_streams && years > 0; i++) {
-		if (is_awaited(h, h->streams[i], 0))
+		if (is_awaited(h->streams[i]) && (is_due || !is_complete(h, h->streams[i])))
 			(void)json_array_append_new(awaited, json_string(h->streams[i]->code));
 	}
 	date_format(time_zone_day(hq_wall_ms() + wait_left_ms(h)), day);
