@@ -125,3 +125,24 @@ bool card_is_mistyped(const char *card_no)
 	       memcmp(card_no, CARD_PREFIX, strlen(CARD_PREFIX)) == 0 &&
 	       card_no[n - 1] != card_check_digit(card_no, n - 1);
 }
+
+/* Whether each digit is the one before it, or that plus `step`, modulo 10. */
+static bool is_run(const char *digits, size_t n, int step)
+{
+	for (size_t i = 1; i < n; i++) {
+		if (digits[i] != digits[i - 1] && (digits[i] - digits[i - 1] - step) % 10 != 0)
+			return false;
+	}
+	return true;
+}
+
+bool pin_is_weak(const char *digits)
+{
+	size_t n = strlen(digits);
+
+	for (size_t period = 2; period <= 3 && 2 * period <= n; period++) {
+		if (memcmp(digits, digits + period, n - period) == 0)
+			return true;
+	}
+	return n > 0 && (is_run(digits, n, 1) || is_run(digits, n, -1));
+}

@@ -117,7 +117,9 @@ void call_change_card(struct call *c)
 
 	for (; !call_is(c, "action", card_action_name(action)); action++)
 		assert(action < TRIB__V1__CARD_ACTION__CARD_EXTEND);
-	if (call_has(c, "account") != call_has(c, "card_no"))
+	if (call_has(c, "new_pin") && pin_is_weak(call_text(c, "new_pin")))
+		call_refuse(c, CODE_BAD_VALUE, "new_pin", PIN_WEAK_ZH, PIN_WEAK_EN);
+	else if (call_has(c, "account") != call_has(c, "card_no"))
 		submit(c, action);
 	else if (call_has(c, "account"))
 		call_refuse(c, CODE_BAD_VALUE, "account", "account 和 card_no 只能填写一个",

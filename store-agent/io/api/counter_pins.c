@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/cards.h"
 #include "common/io/log.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
@@ -24,21 +25,6 @@ const char *counter_read_pin(struct body_scope *scope, const char *name, enum bo
 {
 	return body_text(scope, name, need,
 			 &(struct body_text){ STAFF_PIN_DIGITS, STAFF_PIN_DIGITS, BODY_DIGITS });
-}
-
-/* Whether each digit is the one before it, or that plus `step`, modulo 10. */
-static bool is_run(const char *pin, int step)
-{
-	for (size_t i = 1; i < STAFF_PIN_DIGITS; i++) {
-		if (pin[i] != pin[i - 1] && (pin[i] - pin[i - 1] - step) % 10 != 0)
-			return false;
-	}
-	return true;
-}
-
-static bool is_repeat(const char *pin, size_t period)
-{
-	return memcmp(pin, pin + period, STAFF_PIN_DIGITS - period) == 0;
 }
 
 bool counter_has_pin(struct store *s, const Trib__V1__Employee *e, struct journal_staff_pin *ret)
@@ -223,11 +209,9 @@ void counter_hash_pin(const struct counter_job *job, const Trib__V1__Employee *e
 {
 	struct counter_job *x;
 
-	if (is_run(pin, 1) || is_run(pin, -1) || is_repeat(pin, 2) || is_repeat(pin, 3)) {
-		answer_error_detail(
-			job->call.store, job->call.http, CODE_BAD_VALUE, "pin",
-			"密码过于简单，不能是 123456、121212 这样的连续或重复数字",
-			"is too easy to guess: choose no run or repeat, such as 123456 or 121212");
+	if (pin_is_weak(pin)) {
+		answer_error_detail(job->call.store, job->call.http, CODE_BAD_VALUE, "pin",
+				    PIN_WEAK_ZH, PIN_WEAK_EN);
 		return;
 	}
 	x = copy(job, e->staff);

@@ -27,7 +27,7 @@ class Changes(CardsCase):
         for host in (self.host, self.other, unauthenticated):
             self.sell(host, card, 100, "card_blocked")
             self.top_up(host, card, 100, "card_blocked")
-        self.order(self.host, "sales", "card_blocked", account=got["account"], amount=100, pin="1234")
+        self.order(self.host, "sales", "card_blocked", account=got["account"], amount=100, pin="1739")
         self.assertEqual(self.call(self.host, "quotes", 200, card_no=card, amount=1)["why"], "card_blocked")
         self.assertEqual(self.seen(self.host, card)["status"], "blocked")
         self.heal(self.host)
@@ -97,8 +97,8 @@ class Changes(CardsCase):
 
     def test_an_account_without_an_active_card_gets_nothing_by_its_id(self):
         self.chain.set_quota("refilled", 0, store=self.code)  # so the pool keeps the second top-up
-        card = self.booked_card(self.host, 5000, pin="1234")
-        sale = {"account": self.seen(self.other, card)["account"], "amount": 100, "pin": "1234"}
+        card = self.booked_card(self.host, 5000, pin="1739")
+        sale = {"account": self.seen(self.other, card)["account"], "amount": 100, "pin": "1739"}
         self.top_up(self.chain.store("0101"), card, 1000)
         self.cut(self.host)
         self.hq("cards/block", card_no=card)
@@ -107,7 +107,7 @@ class Changes(CardsCase):
                                         f" WHERE kind = 103 AND {self.chain.is_card(card)}"), [])
         self.order(self.host, "sales", **sale)
         self.heal(self.host)
-        self.sell(self.replace("--release"), card, 1, "card_blocked", pin="1234")
+        self.sell(self.replace("--release"), card, 1, "card_blocked", pin="1739")
         self.prove("blocked_card_used")
 
     def test_one_host_cannot_block_the_whole_chain(self):
@@ -127,13 +127,13 @@ class Changes(CardsCase):
 
     @pytest.mark.quick
     def test_a_linked_card_pays_in_every_store_and_no_value_moves(self):
-        first, second = self.booked_card(self.host, 5000, pin="1234"), self.number()
+        first, second = self.booked_card(self.host, 5000, pin="1739"), self.number()
         ask = {"order_no": "L", "card_no": first, "new_card_no": second}
         self.change(self.host, "link", "pin_required", **ask)
-        got = self.change(self.host, "link", pin="1234", **ask)
+        got = self.change(self.host, "link", pin="1739", **ask)
         self.assertEqual((len(got["account"]["cards"]), got["account"]["available_here"]["principal"]), (2, 5000))
         self.assertEqual((got["replayed"], self.change(self.host, "link", **ask)["replayed"]), (False, True))
-        self.sell(self.other, second, 300, pin="1234")
+        self.sell(self.other, second, 300, pin="1739")
         self.call(self.other, "cards", "card_exists", card_no=second)
         self.hq("cards/link", "card_exists", card_no=self.booked_card(self.host, 1), new_card_no=second)
         self.wait_balance(self.account(second), 4700)
@@ -141,11 +141,11 @@ class Changes(CardsCase):
 
     @pytest.mark.quick
     def test_replacing_needs_the_pin_the_old_card_or_a_small_balance(self):
-        cards = [self.booked_card(self.host, 50001, pin="1234"), *(self.number() for _ in range(4))]
+        cards = [self.booked_card(self.host, 50001, pin="1739"), *(self.number() for _ in range(4))]
         account = self.account(cards[0])
         self.change(self.other, "replace", "support_needed", card_no=cards[0], new_card_no=cards[1])
         self.change(self.other, "replace", "pin_wrong", account=account, new_card_no=cards[1], pin="0000")
-        self.change(self.other, "replace", account=account, new_card_no=cards[1], pin="1234")
+        self.change(self.other, "replace", account=account, new_card_no=cards[1], pin="1739")
         self.change(self.other, "replace", card_no=cards[1], new_card_no=cards[2], old_card_shown=True)
         self.call(self.other, "cards/block", 200, card_no=cards[2])
         self.change(self.other, "replace", "support_needed", card_no=cards[2], new_card_no=cards[3],
@@ -153,27 +153,27 @@ class Changes(CardsCase):
         for _ in range(2):
             got = self.hq("cards/replace", account=account, new_card_no=cards[3])
         self.assertEqual(sorted(c["status"] for c in got["cards"]), ["active"] + ["replaced"] * 3)
-        self.sell(self.host, cards[3], 1, pin="1234")
+        self.sell(self.host, cards[3], 1, pin="1739")
         self.change(self.host, "replace", account=account, new_card_no=cards[4])
         self.hq("cards/unblock", "card_blocked", card_no=cards[0])
         for card in cards[:4]:
-            self.sell(self.host, card, 1, "card_blocked", pin="1234")
-        self.sell(self.host, cards[4], 50000, pin="1234")
+            self.sell(self.host, card, 1, "card_blocked", pin="1739")
+        self.sell(self.host, cards[4], 50000, pin="1739")
         self.prove()
 
     def test_the_home_drops_the_old_pin(self):
-        card = self.booked_card(self.host, 60000, pin="1234")
-        self.change(self.other, "pin", "support_needed", card_no=card, new_pin="2222")
-        self.change(self.other, "pin", card_no=card, new_pin="2222", pin="1234")
+        card = self.booked_card(self.host, 60000, pin="1739")
+        self.change(self.other, "pin", "support_needed", card_no=card, new_pin="3957")
+        self.change(self.other, "pin", card_no=card, new_pin="3957", pin="1739")
         self.chain.wait_at_rest(self.host)
-        self.sell(self.host, card, 1, "pin_wrong", pin="1234")
-        self.sell(self.host, card, 1, pin="2222")
-        self.hq("cards/pin", card_no=card, new_pin="3333")
+        self.sell(self.host, card, 1, "pin_wrong", pin="1739")
+        self.sell(self.host, card, 1, pin="3957")
+        self.hq("cards/pin", card_no=card, new_pin="4068")
         self.chain.wait_at_rest(self.host)
-        self.sell(self.host, card, 1, "pin_wrong", pin="2222")
-        self.sell(self.host, card, 1, pin="3333")
+        self.sell(self.host, card, 1, "pin_wrong", pin="3957")
+        self.sell(self.host, card, 1, pin="4068")
         self.cut(self.host)
-        self.sell(self.host, card, 1, pin="3333")
+        self.sell(self.host, card, 1, pin="4068")
         self.heal(self.host)
         self.prove()
 

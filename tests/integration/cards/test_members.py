@@ -81,7 +81,7 @@ class Issuing(Case):
                 self.assertEqual(issue(self.store, card, member)["member"], shown)
 
     def test_an_account_shows_its_member_masked_and_whether_it_has_a_pin(self):
-        for card, member, pin, shown in (("1101", MEMBER, {"pin": "1234"}, MASKED),
+        for card, member, pin, shown in (("1101", MEMBER, {"pin": "1739"}, MASKED),
                                          ("1102", MEMBER, {}, MASKED), ("1103", None, {}, None)):
             with self.subTest(card=card):
                 new = issue(self.store, card, member, **pin)
@@ -95,7 +95,7 @@ class Issuing(Case):
                 self.assertEqual(listed, {"accounts": [now]})
 
     def test_a_repeat_under_its_key_is_replayed_with_the_member(self):
-        body = {"card_no": "1201", "member": MEMBER, "pin": "1234"}
+        body = {"card_no": "1201", "member": MEMBER, "pin": "1739"}
         status, headers, first = self.store.till("POST", "/v1/cards", body, "k")
         self.assertEqual((status, headers["Idempotent-Replayed"]), (201, None))
         again = {**body, "member": {**MEMBER, "phone": "+86" + PHONE}}

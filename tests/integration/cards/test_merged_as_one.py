@@ -79,35 +79,35 @@ class AsOne(CardsCase):
         return self.chain.sql(f"SELECT account FROM book.card WHERE {self.chain.is_card(card)}")[0][0]
 
     def test_a_top_up_is_paid_back_by_the_card_and_pin_of_the_remaining_account(self):
-        gone, stays = self.booked_card(self.host, 100, pin="1111"), self.booked_card(self.other, 100, pin="2222")
+        gone, stays = self.booked_card(self.host, 100, pin="2846"), self.booked_card(self.other, 100, pin="3957")
         top_up, unrelated = self.top_up(self.host, gone, 7000), self.booked_card(self.host, 100)
         account = self.merge(gone, stays)
 
         self.refund(self.host, top_up, "bad_value", card_no=unrelated)
         self.refund(self.host, top_up, "pin_required", card_no=gone)
-        self.refund(self.host, top_up, "pin_wrong", card_no=gone, pin="1111")
+        self.refund(self.host, top_up, "pin_wrong", card_no=gone, pin="2846")
         for card in (stays, gone):
             self.hq("cards/block", card_no=card)
         self.chain.wait_at_rest(self.host)
-        self.refund(self.host, top_up, "card_blocked", card_no=gone, pin="2222")
+        self.refund(self.host, top_up, "card_blocked", card_no=gone, pin="3957")
         self.cancel(top_up, "top_up", "card_blocked")
         self.hq("cards/unblock", card_no=stays)
         self.chain.wait_at_rest(self.host)
-        self.refund(self.host, top_up, "card_blocked", card_no=gone, pin="2222")
-        refund = self.refund(self.host, top_up, card_no=stays, pin="2222")
+        self.refund(self.host, top_up, "card_blocked", card_no=gone, pin="3957")
+        refund = self.refund(self.host, top_up, card_no=stays, pin="3957")
 
         self.assertEqual(refund["paid_out"], [{"tender": "cash", "amount": 7000}])
         self.wait_balance(account, 200)
         self.prove()
 
     def test_imported_principal_is_paid_back_after_a_merge(self):
-        gone, stays = self.number(), self.booked_card(self.other, 100, pin="2222")
+        gone, stays = self.number(), self.booked_card(self.other, 100, pin="3957")
         self.take({"card_no": gone, "store": self.code, "principal": 30000, "bonus": 5000})
         account = self.merge(gone, stays)
 
         issued, = self.ask(self.host, "GET", f"accounts/{account}/activities")[1]["activities"]
         self.refund(self.host, issued, "pin_required", card_no=gone)
-        refund = self.refund(self.host, issued, card_no=gone, pin="2222")
+        refund = self.refund(self.host, issued, card_no=gone, pin="3957")
 
         self.assertEqual(refund["paid_out"], [{"tender": "cash", "amount": 30000}])
         self.wait_balance(account, 100, 0)

@@ -85,28 +85,28 @@ class Merges(CardsCase):
         a = self.hq("cards/link", card_no=own, new_card_no=lost)["account"]
         self.hq("cards/block", card_no=lost)
         with self.chain.offline(self.host):
-            self.call(self.host, "cards", card_no=lost, pin="6666")
+            self.call(self.host, "cards", card_no=lost, pin="6183")
         self.chain.wait_at_rest(self.host, self.other)
         self.assertEqual((self.seen(self.host, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
         self.prove("linked_card_opened")
 
     def test_a_lane_needs_both_cards_and_a_pin_goes_along(self):
-        b, a, c = (self.booked_card(self.host, 1000, **pin) for pin in ({"pin": "1111"}, {}, {"pin": "3333"}))
+        b, a, c = (self.booked_card(self.host, 1000, **pin) for pin in ({"pin": "2846"}, {}, {"pin": "4068"}))
         self.change(self.host, "merge", "unknown_field", account=self.account(b), into_card_no=a)
-        self.change(self.host, "merge", "unknown_card", card_no=b, into_card_no=self.number(), pin="1111")
+        self.change(self.host, "merge", "unknown_card", card_no=b, into_card_no=self.number(), pin="2846")
         self.change(self.host, "merge", "pin_required", card_no=b, into_card_no=a)
-        self.change(self.host, "merge", card_no=b, into_card_no=a, pin="1111")
+        self.change(self.host, "merge", card_no=b, into_card_no=a, pin="2846")
         self.wait_balance(self.account(a), 2000)
         self.sell(self.host, a, 1500, "pin_required")
-        self.sell(self.host, a, 1500, pin="1111")
+        self.sell(self.host, a, 1500, pin="2846")
         self.assertTrue(self.change(self.host, "merge", card_no=a, into_card_no=b)["replayed"])
-        both = {"card_no": b, "into_card_no": c, "pin": "1111"}
+        both = {"card_no": b, "into_card_no": c, "pin": "2846"}
         self.assertEqual(self.change(self.other, "merge", "pin_required", **both)["error"]["param"], "into_pin")
-        self.change(self.other, "merge", "pin_wrong", into_pin="1111", **both)
-        self.change(self.other, "merge", into_pin="3333", **both)
+        self.change(self.other, "merge", "pin_wrong", into_pin="2846", **both)
+        self.change(self.other, "merge", into_pin="4068", **both)
         self.wait_balance(self.account(c), 1500)
-        self.sell(self.other, b, 1500, "pin_wrong", pin="1111")
-        self.sell(self.other, b, 1500, pin="3333")
+        self.sell(self.other, b, 1500, "pin_wrong", pin="2846")
+        self.sell(self.other, b, 1500, pin="4068")
         self.prove()
 
     def test_what_a_lost_host_held_follows_when_it_is_released(self):

@@ -134,14 +134,14 @@ class Members(CardsCase):
         card = self.number()
         self.take({"card_no": card, "store": self.code, "principal": 90000, "had_password": True, "last_used": TODAY})
         for host in (self.host, self.other):
-            self.sell(host, card, 1, "pin_not_set", pin="1234")
+            self.sell(host, card, 1, "pin_not_set", pin="1739")
         self.prove()
-        self.change(self.host, "pin", "support_needed", card_no=card, new_pin="1234")
+        self.change(self.host, "pin", "support_needed", card_no=card, new_pin="1739")
         self.change(self.host, "merge", "pin_not_set", card_no=card, into_card_no=self.booked_card(self.host, 1))
-        self.hq("cards/pin", card_no=card, new_pin="1234")
+        self.hq("cards/pin", card_no=card, new_pin="1739")
         for host in (self.host, self.other):
             self.sell(host, card, 1, "pin_required")
-            self.sell(host, card, 1, pin="1234")
+            self.sell(host, card, 1, pin="1739")
         self.prove()
 
     def test_a_phone_number_is_no_card_number(self):
@@ -150,8 +150,8 @@ class Members(CardsCase):
         self.assertEqual((again["state"], again["account"]), ("same", first["account"]))
         self.assertEqual(self.chain.sql("SELECT 1 FROM trib.entry WHERE position('13800135678' IN bytes) > 0"), [])
         found, = self.call(self.other, "cards/search", 200, phone="13800135678")["accounts"]
-        self.change(self.other, "pin", account=found["account"], new_pin="1234")
-        self.order(self.other, "sales", account=first["account"], amount=500, pin="1234")
+        self.change(self.other, "pin", account=found["account"], new_pin="1739")
+        self.order(self.other, "sales", account=first["account"], amount=500, pin="1739")
         self.chain.wait_booked()  # HQ erases no member who has value, but no card
         self.chain.tribctl("member", "forget", first["account"], "--reason", "the member asked")
         self.assertEqual([(x["state"], x.get("account")) for x in self.take(row)], [("same", None)])

@@ -66,14 +66,14 @@ class Accounts(HqCase):
         accounts = [account for _, account in self.cards(7, 30000, pin=PIN)]
 
         for account in accounts[:6]:
-            self.manage("0201", "pin", 200, account=account, new_pin="1111")
+            self.manage("0201", "pin", 200, account=account, new_pin="2846")
         self.manage("0201", "replace", 200, account=accounts[0], new_card_no=self.number())  # it counts once
         self.assertEqual(self.alerts("0201"), [])
 
-        self.manage("0201", "pin", "support_needed", account=accounts[6], new_pin="1111")
+        self.manage("0201", "pin", "support_needed", account=accounts[6], new_pin="2846")
         self.manage("0201", "replace", "support_needed", account=accounts[6], new_card_no=self.number())
         self.assertEqual(self.alerts("0201"), ["small_changes"])
-        self.manage("0201", "pin", 200, account=accounts[6], new_pin="1111", pin=PIN)  # proof needs no quota
+        self.manage("0201", "pin", 200, account=accounts[6], new_pin="2846", pin=PIN)  # proof needs no quota
 
     def test_IC8_a_manager_unblocks_a_found_card_only_with_its_pin_or_a_small_balance(self):
         (large, _), = self.cards(1, 50001)
@@ -94,14 +94,14 @@ class Accounts(HqCase):
         self.chain.wait_booked()
 
         for account, status in zip(accounts, (200, 200, 202)):
-            self.expect(status, "fan", "POST cards/pin", {"account": account, "new_pin": "1111", **WHY})
+            self.expect(status, "fan", "POST cards/pin", {"account": account, "new_pin": "2846", **WHY})
 
         self.assertEqual(self.alerts("fan"), ["small_changes"])
 
     def test_IC15_a_proposal_about_a_pin_shows_the_balance(self):
         (_, account), = self.cards(1, 60000)
 
-        proposal = self.expect(202, "fan", "POST cards/pin", {"account": account, "new_pin": "1111", **WHY})
+        proposal = self.expect(202, "fan", "POST cards/pin", {"account": account, "new_pin": "2846", **WHY})
 
         self.assertEqual(self.tribctl("zhao", "proposal", "show", proposal["id"])["account_balance"], 60000)
 
@@ -117,9 +117,9 @@ class Accounts(HqCase):
                          tenders=[{"type": "cash", "amount": 100 * points}])
         self.chain.wait_booked()
 
-        self.manage("0101", "pin", "support_needed", account=large, new_pin="1111")
-        self.expect(202, "gao", "POST cards/pin", {"account": large, "new_pin": "1111", **WHY})
-        self.expect(200, "gao", "POST cards/pin", {"account": small, "new_pin": "1111", **WHY})
+        self.manage("0101", "pin", "support_needed", account=large, new_pin="2846")
+        self.expect(202, "gao", "POST cards/pin", {"account": large, "new_pin": "2846", **WHY})
+        self.expect(200, "gao", "POST cards/pin", {"account": small, "new_pin": "2846", **WHY})
 
         self.assertEqual(self.chain.sql("SELECT trib.quota_taken('small_changes', 'user', 'gao')"), [["50000"]])
 
@@ -158,9 +158,9 @@ class Accounts(HqCase):
         first, second, third = (account for _, account in self.cards(3, 50000))
 
         self.expect(200, "bai", "POST cards/replace", {"account": first, "new_card_no": self.number(), **WHY})
-        self.expect(200, "bai", "POST cards/pin", {"account": second, "new_pin": "1111", **WHY})
+        self.expect(200, "bai", "POST cards/pin", {"account": second, "new_pin": "2846", **WHY})
         self.assertEqual(self.alerts("bai"), [])
-        proposal = self.expect(202, "bai", "POST cards/pin", {"account": third, "new_pin": "1111", **WHY})
+        proposal = self.expect(202, "bai", "POST cards/pin", {"account": third, "new_pin": "2846", **WHY})
 
         self.assertEqual(self.alerts("bai"), ["small_changes"])
         self.approve(proposal)
@@ -180,7 +180,7 @@ class Accounts(HqCase):
 
         for path, body in (("cards/block", named), ("cards/unblock", named),
                            ("cards/replace", {**named, "new_card_no": "1"}),
-                           ("cards/link", {**named, "new_card_no": "1"}), ("cards/pin", {**named, "new_pin": "1111"}),
+                           ("cards/link", {**named, "new_card_no": "1"}), ("cards/pin", {**named, "new_pin": "2846"}),
                            (f"accounts/{account}/merge", {"into": other}), (member, {"name": "李"}),
                            (f"{member}/export", {}), (f"{member}/forget", {})):
             self.expect("forbidden", "lin", f"POST {path}", {**body, **WHY})

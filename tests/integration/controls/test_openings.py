@@ -40,7 +40,7 @@ class Openings(CardsCase):
         card = self.booked_card(self.other, 300000, member=OWNER)
         stored = self.chain.health(self.host)["seq"]["stored"]
 
-        self.call(self.host, "cards", "card_exists", card_no=card, member=THIEF, pin="6666")
+        self.call(self.host, "cards", "card_exists", card_no=card, member=THIEF, pin="6183")
 
         self.assertEqual(self.chain.health(self.host)["seq"]["stored"], stored)
         self.assertEqual(self.exceptions_of(card), [])
@@ -74,7 +74,7 @@ class Openings(CardsCase):
 
         with self.chain.offline(self.host):
             self.take({"card_no": imported, "store": "0101", "principal": 300000, "member": OWNER})
-            for card, more in ((with_member, {"member": THIEF}), (with_pin, {"pin": "6666"}), (bare, {}),
+            for card, more in ((with_member, {"member": THIEF}), (with_pin, {"pin": "6183"}), (bare, {}),
                                (imported, {"member": THIEF})):
                 self.call(self.host, "cards", card_no=card, **more)
         self.wait_sent(self.host)
@@ -143,7 +143,7 @@ class Openings(CardsCase):
         self.assertEqual([self.member_of(card) for card in linked], [{"name": "王小明"}, None])
 
     def test_IC11_a_number_that_was_claimed_before_its_import_is_reported_once(self):
-        claims = ({"member": {"phone": "13900138888"}}, {"pin": "6666"}, {}, {})
+        claims = ({"member": {"phone": "13900138888"}}, {"pin": "6183"}, {}, {})
         cards = [self.booked_card(self.host, 1, **claim) for claim in claims]
         self.change(self.host, "link", card_no=cards[2], new_card_no=self.number())
         rows = [{"card_no": card, "store": "0201", "principal": 300000, "member": OWNER} for card in cards]

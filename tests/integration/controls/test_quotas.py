@@ -206,7 +206,7 @@ class Limits(CardsCase):
         self.assertEqual([kind for kind, _ in self.exceptions()], ["too_many_blocks"])
 
     def test_wrong_pins_follow_their_quota(self):
-        card = self.booked_card(self.other, 100, pin="1234")
+        card = self.booked_card(self.other, 100, pin="1739")
         self.set("wrong_pins", 2)
 
         for code in ("pin_wrong", "pin_wrong", "pin_unavailable"):

@@ -147,7 +147,7 @@ class Trade(Cards, IncarnationsCase):
     def test_one_stores_honest_day_has_no_refusal_and_no_alert(self):
         home = self.chain.add_store(f"8{self.code[1:]}", 2)
         visitors = [self.card(home, 50000) for _ in range(90)]
-        forgetful = [self.new_card(home, pin="1234") for _ in range(5)]
+        forgetful = [self.new_card(home, pin="1739") for _ in range(5)]
         for card in forgetful:
             self.top_up(home, card, 30000)
         self.wait_for(home)
@@ -157,7 +157,7 @@ class Trade(Cards, IncarnationsCase):
         for card, top_up in top_ups[-3:]:
             self.refund(self.host, top_up, card_no=card)
         self.top_up(self.cashier(self.host), forgetful[0], 10000, order_no="mistaken")
-        self.call(self.host, "orders/mistaken/cancel", 200, verb="top_up", card_no=forgetful[0], pin="1234")
+        self.call(self.host, "orders/mistaken/cancel", 200, verb="top_up", card_no=forgetful[0], pin="1739")
         self.order(self.host, "top-ups", card_no=self.new_card(self.host, account_type="staff"), paid=30000,
                    tender="other")
         for card in cards[:10]:  # with the mall's prepaid cards

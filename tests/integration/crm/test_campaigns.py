@@ -624,9 +624,9 @@ class Campaigns(Cards, IncarnationsCase):
         self.opt_out(old)
 
         self.hq(f"accounts/{quiet.account}/member", phone=quiet.phone, name="同号")
-        self.hq("cards/pin", card_no=quiet.card, new_pin="3333")
+        self.hq("cards/pin", card_no=quiet.card, new_pin="4068")
         self.hq(f"accounts/{old.account}/member", phone=new.phone)
-        self.hq("cards/pin", card_no=old.card, new_pin="3333")
+        self.hq("cards/pin", card_no=old.card, new_pin="4068")
         self.hq("cards/replace", card_no=old.card, new_card_no=self.number())
 
         wait_until(lambda: len(notices(old)) == 6 and notices(quiet))

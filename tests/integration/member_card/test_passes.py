@@ -206,7 +206,7 @@ class Passes(MemberCodeCase):
         self.change(self.b, "pin", order_no="forgotten", card_no=code, new_pin=NEW_PIN)
 
         self.assertTrue(self.change(self.b, "pin", order_no="forgotten", card_no=code, new_pin=NEW_PIN)["replayed"])
-        self.change(self.b, "pin", "support_needed", card_no=code, new_pin="111222")
+        self.change(self.b, "pin", "support_needed", card_no=code, new_pin="528461")
         self.sell(self.b, card, 100, pin=NEW_PIN)
         self.assertEqual(self.guess(large, PIN), "ok")
 

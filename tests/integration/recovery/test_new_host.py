@@ -189,12 +189,12 @@ class NewHost(IncarnationsCase):
         self.prove()
 
     def test_old_cards_keep_their_pin_and_are_not_opened_again(self):
-        self.call(self.host, "cards", card_no="7001", pin="1234")
+        self.call(self.host, "cards", card_no="7001", pin="1739")
         self.top_up(self.host, "7001", 1000)
         new = self.next_host()
         self.call(new, "cards", "card_exists", card_no="7001")
         self.sell(new, "7001", 100, "pin_required")
-        self.sell(new, "7001", 100, pin="1234")
+        self.sell(new, "7001", 100, pin="1739")
         self.prove()
 
     def test_a_day_is_closed_over_all_incarnations_and_stays_closed(self):

@@ -313,16 +313,16 @@ class Transfers(TransferCase):
         self.assertEqual((status, cost_of_hq()), (0, before), output)
 
     def test_the_giver_proves_it_and_a_repeat_changes_nothing(self):
-        giver, receiver, plain = self.new_card(pin="4826"), self.new_card(pin="1111"), self.new_card()
+        giver, receiver, plain = self.new_card(pin="4826"), self.new_card(pin="2846"), self.new_card()
         package, other = self.buy_massage(self.a, giver), self.buy_massage(self.a, plain)
         self.transfer(giver, package, receiver, "pin_required")
-        self.transfer(giver, package, receiver, "pin_wrong", pin="1111")
+        self.transfer(giver, package, receiver, "pin_wrong", pin="2846")
         self.transfer(giver, package, receiver, "forbidden", self.cashier(self.a), pin="4826")
         self.change(self.a, "transfer", "missing_field", account=self.account(plain), of_txn=other["txn"],
                     into_card_no=receiver)
 
         self.transfer(giver, package, receiver, pin="4826", order_no=giver)
-        self.change(self.a, "transfer", account=self.account(receiver), pin="1111", of_txn=package["txn"],
+        self.change(self.a, "transfer", account=self.account(receiver), pin="2846", of_txn=package["txn"],
                     into_account=self.account(giver))
         again = self.transfer(giver, package, receiver, pin="4826", order_no=giver)
 

@@ -354,9 +354,9 @@ class Holdings(unittest.TestCase):
         card.top_up(1000)
         self.chain.wait_booked()
         with self.chain.offline(self.chain.store(AWAY)):
-            again = self.lane(AWAY).post("/v1/cards", {"card_no": card.no, "pin": "1111"})
+            again = self.lane(AWAY).post("/v1/cards", {"card_no": card.no, "pin": "2846"})
         self.assertEqual(again.status, 201, again)
-        self.assert_refused(self.sale(AWAY, card, 400, pin="1111"), "pin_wrong")
+        self.assert_refused(self.sale(AWAY, card, 400, pin="2846"), "pin_wrong")
         self.assertEqual(self.sale(AWAY, card, 400, pin="271828").status, 201)
 
     def test_points_are_redeemed_where_they_were_not_earned(self):

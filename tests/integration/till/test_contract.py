@@ -106,7 +106,7 @@ class Calls(Case):
         self.two_stores()
         store, card = self.chain.store("0101"), self.order("62224000")
         member = {"phone": "137" + card[-8:]}
-        self.chain.till("0101", "POST", "/v1/cards", {"card_no": card, "pin": "1234", "member": member})
+        self.chain.till("0101", "POST", "/v1/cards", {"card_no": card, "pin": "1739", "member": member})
 
         def expect(code, **body):
             body = {"card_no": card, **({} if name == "blockCard" else {"order_no": card}), **more, **body}
@@ -137,12 +137,12 @@ class Calls(Case):
                 expect("pin_required")
             expect("pin_wrong", pin="0000")
             self.chain.sql("UPDATE trib.pin_count SET failures = 5")
-            expect("pin_locked", pin="1234")
+            expect("pin_locked", pin="1739")
             self.chain.sql("DELETE FROM trib.pin_count")
             if name == "transfer":  # this chain sells no packages
-                expect("transfer_refused", pin="1234")
+                expect("transfer_refused", pin="1739")
             else:
-                expect(None, pin="1234")
+                expect(None, pin="1739")
                 expect("order_conflict", card_no="another")
         self.expect(403, "forbidden", "POST", op.path, op.example(), token=self.store.pair(77))
         self.misuse(name)
@@ -351,7 +351,7 @@ class Calls(Case):
         self.done("/v1/sales", {**body, "order_no": self.order("S"), "tenders": [
             {"type": "cash", "amount": 100}]})  # no stored value is used, so no PIN is needed
         self.crowd(number)
-        wrong = {**body, "order_no": self.order("S"), "pin": "1234"}
+        wrong = {**body, "order_no": self.order("S"), "pin": "1739"}
         for left in (4, 3, 2, 1, 0):
             error = self.refused(422, "pin_wrong", "/v1/sales", wrong)
             self.assertEqual((error["tries_left"], "locked_until" in error), (left, left == 0))
@@ -420,7 +420,7 @@ class Calls(Case):
         body = {"of": {"store": STORE, "order_no": f"T{self.number}"}, "order_no": self.order("R"), "card_no": number}
         self.refused(422, "pin_required", "/v1/refunds", body)
         for code in ["pin_wrong"] * 5 + ["pin_locked"]:
-            self.refused(422, code, "/v1/refunds", {**body, "pin": "1234"})
+            self.refused(422, code, "/v1/refunds", {**body, "pin": "1739"})
 
     def test_redeemPoints(self):
         number = self.card(100000)
@@ -441,7 +441,7 @@ class Calls(Case):
         cardless = {"order_no": self.order("P"), "account": found["accounts"][0]["account"], "points": 1, "item": "cup"}
         self.refused(422, "pin_required", "/v1/points/redemptions", cardless)
         for code in ["pin_wrong"] * 5 + ["pin_locked"]:
-            self.refused(422, code, "/v1/points/redemptions", {**cardless, "pin": "1234"})
+            self.refused(422, code, "/v1/points/redemptions", {**cardless, "pin": "1739"})
         self.misuse("redeemPoints")
         self.complete("redeemPoints")
 
@@ -526,7 +526,7 @@ class Calls(Case):
         proof = {"verb": "top_up", "card_no": self.card(100, pin="482913")}
         self.refused(422, "pin_required", cancel(f"T{self.number}"), proof)
         for code in ["pin_wrong"] * 5 + ["pin_locked"]:
-            self.refused(422, code, cancel(f"T{self.number}"), {**proof, "pin": "1234"})
+            self.refused(422, code, cancel(f"T{self.number}"), {**proof, "pin": "1739"})
         self.expect(404, "not_found", "POST", cancel("a%"), {"verb": "sale"})
         error = self.refused(400, "bad_value", cancel("a%20b"), {"verb": "sale"})
         self.assertEqual(error["param"], "order_no")
@@ -629,7 +629,7 @@ class Calls(Case):
         """A store without HQ queues nothing, so test_queued_orders.py has the other answers."""
         op, target = CONTRACT.operations["settleQueuedOrder"], "/v1/queued-orders/never/settle"
         key = {"Idempotency-Key": self.order("key")}
-        for body in (op.example("cash"), op.example("write_off"), {"tender": "stored_value", "pin": "1234"}):
+        for body in (op.example("cash"), op.example("write_off"), {"tender": "stored_value", "pin": "1739"}):
             self.refused(404, "unknown_order", target, body, key)
         for code, param, body, headers in (
                 ("missing_field", "Idempotency-Key", op.example(), {}),

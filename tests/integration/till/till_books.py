@@ -2,7 +2,7 @@
 
 import collections
 
-PIN = "1234"  # of the cards that have one
+PIN = "1739"  # of the cards that have one
 TENDERS = ("cash", "bank_card", "alipay", "wechat", "unionpay", "other")
 OPERATORS = (None, "ann", "bob", "小王", 'x"\\y')
 

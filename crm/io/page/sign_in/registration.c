@@ -2,6 +2,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "common/core/cards.h"
 #include "common/io/fault.h"
 #include "common/io/json_text.h"
 #include "common/io/pin.h"
@@ -170,6 +171,9 @@ void page_register(struct page_request *r)
 	if (!page_field(r, "pin", pin, sizeof(pin)) || !page_is_digits(pin, PIN_MIN, PIN_MAX))
 		page_set_error(r, 400, "支付密码须为 4 至 12 位数字。",
 			       "The PIN must have 4 to 12 digits.");
+	else if (pin_is_weak(pin))
+		page_set_error(r, 400, "支付密码过于简单，不能是连续或重复的数字。",
+			       "This PIN is too easy to guess. Choose no run or repeat of digits.");
 	else if (!page_has(r, "pin_again", pin))
 		page_set_error(r, 400, "两次输入的支付密码不一致。", "The two PINs differ.");
 	sodium_memzero(pin, sizeof(pin));

@@ -112,6 +112,8 @@ void handle_card_pin(struct call *call)
 
 	r->command.card.is_shown = r->command.card_no != NULL;
 	read_other_pin(r, "new_pin", BODY_REQUIRED);
+	if (pin_is_weak(r->other_pin))
+		body_refuse(&r->body.top, "new_pin", CODE_BAD_VALUE, PIN_WEAK_ZH, PIN_WEAK_EN);
 	command_finish(r);
 }
 

@@ -131,6 +131,8 @@ void handle_cards(struct call *call)
 	read_home(r);
 	read_member(r);
 	command_pin(r);
+	if (pin_is_weak(r->pin))
+		body_refuse(top, "pin", CODE_BAD_VALUE, PIN_WEAK_ZH, PIN_WEAK_EN);
 	if (r->command.card_no == NULL)
 		check_without_card(r);
 	if (r->member != NULL && body_result(&r->body) == CODE_OK)
