@@ -104,7 +104,8 @@ static inline bool card_is_unproven(int64_t unproven_ms, int64_t now_ms)
 bool pin_is_weak(const char *digits);
 
 #define PIN_WEAK_ZH "密码过于简单，不能是 123456、121212 这样的连续或重复数字"
-#define PIN_WEAK_EN "this PIN is too easy to guess: choose no run or repeat, such as 123456 or 121212"
+#define PIN_WEAK_EN \
+	"this PIN is too easy to guess: choose no run or repeat, such as 123456 or 121212"
 
 /* The Luhn check digit for these n digits. */
 char card_check_digit(const char *digits, size_t n);

@@ -266,8 +266,8 @@ static void add_entry(struct change *x, struct card_batch *b)
 	set_asker(x, &e);
 	cards_set_id(&e.has_card, &e.card, x->card);
 	c.action = x->r.action;
-	c.has_is_unproven = c.is_unproven =
-		x->is_counted && !x->is_code_tried && !card_action_is_pause(c.action);
+	c.has_is_unproven = c.is_unproven = x->is_counted && !x->is_code_tried &&
+					    !card_action_is_pause(c.action);
 	if (c.action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
 		x->result.account = x->found[OTHER];
 		cards_set_id(&c.has_into, &c.into, x->found[OTHER]);

@@ -1,5 +1,6 @@
 """HQ erases idle members, and nobody else. Each test adds members, and then moves all clocks ahead by two years."""
 
+import contextlib
 import json
 import pathlib
 
@@ -11,7 +12,8 @@ from message_case import as_uuid
 
 WHY = ("--reason", "a test")
 RULES = {
-    "name": "retention", "account_types": [{"name": "default", "idle_days": 2000}], "tiers": [{"name": "gold"}],
+    "name": "retention", "tiers": [{"name": "gold"}],
+    "account_types": [{"name": "default", "idle_days": 2000}, {"name": "short", "principal_days": 1}],
     "points": [{"id": "points", "points": 1, "per": 100}],
     "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": 10, "issue": {"days": 1500}}],
     "packages": [{"id": "wash", "uses": 1, "list": 50, "price": 50, "sku": "W1"}],
@@ -110,6 +112,26 @@ class Retention(DatedCase):
                          [["answered", "required"]])
         wait_until(lambda: not self.seen(self.a, cards["idle"]).get("member"))
         self.assertTrue(self.seen(self.a, cards["balance"])["member"])
+
+    def test_the_stores_need_not_be_online_together_and_expired_principal_keeps_a_member(self):
+        self.join("idle")
+        self.accounts["expired"] = self.call(self.a, "cards", member={"phone": "13800135679"}, pin="271828",
+                                             account_type="short")["account"]
+        self.order(self.a, "top-ups", account=self.accounts["expired"], paid=1, tender="cash")
+        self.pass_two_years()
+        wait_until(lambda: self.at_hq("GET", f"accounts/{self.accounts['expired']}")["principal"] == 0, every=0.2)
+        self.pass_two_years()
+
+        with contextlib.ExitStack() as first:
+            first.enter_context(self.chain.offline(self.a))
+            self.set_period()
+            wait_until(lambda: [self.status()[key] for key in ("retention_state", "awaited_stores")]
+                       == ["due", ["0101"]], every=0.2)
+            with self.chain.offline(self.b):
+                first.close()
+                self.wait_for_pass()
+
+        self.assertEqual(self.erased(), {"idle"})
 
     def test_hq_waits_for_an_offline_store_and_after_a_restore_erases_again_and_warns(self):
         self.join("topped up", *map(str, range(11)))  # more than one step erases

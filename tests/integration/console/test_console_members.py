@@ -168,7 +168,7 @@ class Members(ConsoleCase):
         self.assertNotIn("李", page.text())
         self.assertEqual(self.chain.sql("SELECT quota, sum(amount) FROM trib.quota_use WHERE subject = 'support1'"
                                         " AND quota IN ('awards', 'member_records') GROUP BY 1 ORDER BY 1"),
-                         [["awards", "1"], ["member_records", "2"]])
+                         [["awards", "20000"], ["member_records", "2"]])
         kept = [page.js("return [performance.getEntries().map(e => e.name), JSON.stringify(localStorage)]"),
                 self.chain.sql("SELECT call, reason, request FROM trib.action LEFT JOIN trib.action_end USING (id)"),
                 [path.read_text("utf-8", "replace") for path in pathlib.Path(self.chain.dir).rglob("*.log")]]

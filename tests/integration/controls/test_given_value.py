@@ -104,7 +104,7 @@ class GivenValue(HqCase):
 
         self.expect("quota_exceeded", "bai", last, gold)
 
-        self.assertEqual(self.alerts("bai"), [["awards", "21"]])
+        self.assertEqual(self.alerts("bai"), [["awards", "420000"]])
         self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.account WHERE tier = 'gold'"), [["20"]])
         self.expect(200, "qian", last, gold)
         self.expect(200, "bai", last, {"tier": "", **WHY})

@@ -251,7 +251,8 @@ class Account(PageCase):
         phone = self.new_phone()
         visitor = self.prove_number(phone)
 
-        for wrong in ({"pin": "12"}, {"pin_again": "1234"}, {"birthday": "1990-02-30"}, {"birthday": "2999-01-01"}):
+        for wrong in ({"pin": "12"}, {"pin_again": "1234"}, {"pin": "123456", "pin_again": "123456"},
+                      {"birthday": "1990-02-30"}, {"birthday": "2999-01-01"}):
             page = visitor.post("/register", **{"name": "李静", "pin": PIN, "pin_again": PIN, **wrong})
 
             self.assertEqual((page.status, page.values("name")), (400, ["李静"]), wrong)

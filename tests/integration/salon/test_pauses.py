@@ -425,7 +425,7 @@ class OneDay(PauseCase):
     def test_each_extension_counts_against_the_quota_but_no_repeat_does(self):
         card, _ = self.holder()
         self.buy_year(self.a, card)  # only one period gets the days
-        self.chain.sql("SELECT trib.set_quota('awards', 'store', '0102', '2', NULL, 'a test')")
+        self.chain.sql("SELECT trib.set_quota('awards', 'store', '0102', '40000', NULL, 'a test')")
 
         self.extend_with_retries(self.b, order_no="x1", card_no=card, days=7)
         for order_no, expect in (("x1", 200), ("x2", 200), ("x3", "support_needed")):
@@ -435,7 +435,7 @@ class OneDay(PauseCase):
 
         self.assertEqual(self.paid_until(card), "2029-03-15")
         self.assertEqual(self.chain.sql("SELECT scope, sum(amount) FROM trib.quota_use WHERE quota = 'awards'"
-                                        " GROUP BY 1 ORDER BY 1"), [["store", "2"], ["user", "1"]])
+                                        " GROUP BY 1 ORDER BY 1"), [["store", "40000"], ["user", "20000"]])
 
     def test_an_account_has_twelve_pauses_a_year_and_a_withdrawn_one_is_none(self):
         card, _ = self.holder()
