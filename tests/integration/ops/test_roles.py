@@ -155,6 +155,11 @@ def _(_case):
     return ["GET stock", "GET stock/export", "GET stock/movements", "GET stock/movements/export"]
 
 
+@action("Ask about a payer's refunds as a counter does; a user gets none", "调用收银端的退款进度查询（用户查不到记录）")
+def _(_case):
+    return ["GET crm/payer-refunds?payment_ref=SP0"]
+
+
 @action("List and export transactions", "查看和导出交易明细")
 def _(_case):
     return ["GET transactions", "GET transactions/export"]
