@@ -284,12 +284,12 @@ class Sample(unittest.TestCase):
 
     def test_the_profit_equals_an_independent_sum(self):
         """That sum is of the vouchers, the bills, the receipts' lines, and the files of the catalog and expenses.
-        What support refunds at HQ goes back to the store that sold it."""
+        What support refunds at HQ does not come back, so its cost stays."""
         def read():
             books = self.read_books("reports/result")
             return not books[2]["reports/result"]["unsummed_count"] and (books, self.chain.sql("""SET jit = off;
-                SELECT to_char(business_day, 'YYYY-MM'), coalesce(nullif(store, 'HQ'), sold_in), sku, sum(qty)
-                FROM book.receipt_line GROUP BY 1, 2, 3"""), self.chain.sql("""
+                SELECT to_char(business_day, 'YYYY-MM'), store, sku, sum(qty)
+                FROM book.receipt_line WHERE store <> 'HQ' GROUP BY 1, 2, 3"""), self.chain.sql("""
                 SELECT to_char(day, 'YYYY-MM'), store, sum(fee)
                 FROM book.channel_day WHERE result IN ('matched', 'refund', 'other_amount') GROUP BY 1, 2"""))
 
