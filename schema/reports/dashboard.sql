@@ -168,9 +168,9 @@ LANGUAGE sql STABLE AS $$
 		SELECT s.store, day, day = today AS is_today, day::timestamp AT TIME ZONE s.time_zone AS midnight
 		FROM trib.store s,
 			LATERAL (
-				SELECT CASE s.store
-					WHEN 0 THEN (SELECT max(trib.day_at(o, now())) FROM trib.store o WHERE store > 0)
-					ELSE trib.day_at(s, now())
+				SELECT CASE
+					WHEN s.store > 0 THEN trib.day_at(s, now())
+					ELSE (SELECT max(trib.day_at(o, now())) FROM trib.store o WHERE o.store > 0)
 				END
 			) p(today),
 			LATERAL (VALUES (today), (today - 7)) d(day)
