@@ -11,12 +11,15 @@ const RECORD_MAX_LINES = 500
 const EXAMPLES = 5
 
 /* An article that was never counted began at 0, so its level is what has moved since. Above 0, it has had a delivery,
- * which the export may include already. */
+ * which the export may include already. What had moved before the import is in the export's number. */
 const linesOf = (complete, items) =>
   items
     .filter(item => complete && !item.counted_at && item.level <= 0)
     .filter(item => articleOfSku(item.sku).first_count !== undefined)
-    .map(({ sku, level }) => ({ sku, qty: Math.max(0, articleOfSku(sku).first_count + level) }))
+    .map(({ sku, level, level_at_import: included = 0 }) => ({
+      sku,
+      qty: Math.max(0, articleOfSku(sku).first_count + level - included),
+    }))
 
 const offered = computed(() => (levels.value ? linesOf(levels.value.complete, [...levels.value.bySku.values()]) : []))
 
@@ -48,8 +51,8 @@ export const askFirstCount = warning(
       body: () => html`<div class="stack">
         <p>
           ${t(
-            '数量来自导入的商品目录，已扣除本系统记录的销量。请确认这是本店的库存。盘点过或已有库存的商品不受影响。',
-            "These are the imported catalog's quantities, less the sales that were recorded here. " +
+            '数量来自导入的商品目录，已扣除导入之后的销量。请确认这是本店的库存。盘点过或已有库存的商品不受影响。',
+            "These are the imported catalog's quantities, less what was sold here since the import. " +
               "Record them only if they are this store's. Articles that were counted or are in stock stay.",
           )}
         </p>
