@@ -153,9 +153,11 @@ CREATE TABLE trib.code_use (
 	amount bigint NOT NULL,        -- of the order, as the store has reported it
 	granted bigint NOT NULL DEFAULT 0,
 	counted bigint NOT NULL,       -- against the day's limit
+	queued_at timestamptz,         -- when HQ has accepted it, if it is of a queued order
 	PRIMARY KEY (account, made_s)
 );
 CREATE INDEX ON trib.code_use (day);
+CREATE INDEX ON trib.code_use (queued_at) WHERE queued_at IS NOT NULL;
 
 -- Accounts that had no PIN until a store opened them a second time.
 CREATE TABLE trib.pin_added (

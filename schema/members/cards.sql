@@ -777,7 +777,7 @@ CREATE OR REPLACE FUNCTION trib.link_card(i trib.card_item) RETURNS void LANGUAG
 	UPDATE trib.card_state SET account = i.account, masked = i.masked WHERE card = i.new_card;
 	INSERT INTO trib.card (card, account, sealed, masked, linked_at)
 	VALUES (i.new_card, trib.root(i.account), i.sealed, i.masked, to_timestamp(i.at_ms / 1000.0))
-	ON CONFLICT DO NOTHING;
+	ON CONFLICT (card) DO UPDATE SET linked_at = coalesce(card.linked_at, excluded.linked_at);
 
 	INSERT INTO trib.card_due (what, account)
 	SELECT 'merge', account

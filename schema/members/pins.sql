@@ -138,6 +138,27 @@ CREATE OR REPLACE FUNCTION trib.keep_earlier_pin(of uuid, changed_at timestamptz
 	ON CONFLICT DO NOTHING
 $$;
 
+-- Returns whether a customer had this card, or else the account `named`, at a time. A card may be opened long before it
+-- is sold, so it must also have had value (unit 1). A later merge brings older value, and only its own entries count.
+CREATE OR REPLACE FUNCTION trib.was_in_use(kin uuid[], named uuid, is_shown boolean, then_at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	linked timestamptz := (SELECT linked_at FROM trib.card WHERE card = named AND is_shown);
+BEGIN
+	IF linked IS NOT NULL THEN
+		RETURN linked <= then_at;
+	ELSIF EXISTS (SELECT FROM trib.card_decision WHERE account = ANY (kin) AND action = 'merge' AND at > then_at) THEN
+		RETURN EXISTS (SELECT FROM trib.archived_account WHERE account = named AND has_sale) OR EXISTS (
+			SELECT FROM trib.account_entry
+			WHERE of = named AND kind = ANY (trib.kind_nos('top_up', 'sale', 'issued')) AND at <= then_at
+		);
+	END IF;
+	RETURN EXISTS (SELECT FROM trib.account WHERE account = named AND opened_at <= then_at)
+		AND EXISTS (SELECT FROM trib.holding WHERE account = ANY (kin) AND unit = 1 AND issued_at <= then_at);
+END
+$$;
+
 -- Returns how the card of a queued order stood at `queued_at` (SF7). `of` is its account now. Unless `is_shown`,
 -- `named` is no card, but the account that the order named. `refusal` is null, or an enum pin_found: 7 if nobody had
 -- the card yet, 8 if it was blocked, 6 if its PIN had yet to be set. The other columns describe the PIN of that time,
@@ -150,25 +171,22 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
 	owner uuid := coalesce((SELECT account FROM trib.card_state WHERE card = named AND is_shown), named);
-	-- A card may be opened long before it is sold, so its first value counts too.
-	used_since timestamptz := coalesce(
-		(SELECT linked_at FROM trib.card WHERE card = named AND is_shown),
-		greatest(
-			(SELECT opened_at FROM trib.account WHERE account = named),
-			(SELECT min(issued_at) FROM trib.holding WHERE account = ANY (kin) AND unit = 1) -- value
-		)
-	);
 	last_action text := (
 		SELECT action
-		FROM trib.card_decision
-		WHERE account = ANY (kin) AND card = named AND is_shown AND at <= queued_at
+		FROM trib.card_decision d
+		LEFT JOIN LATERAL ( -- HQ may learn of a store's block much later; see trib.lane_of()
+			SELECT e.at
+			FROM regexp_match(d.request, '^entry ([0-9]+) ([0-9]+)$') AS m,
+				trib.entry_at(trib.store_of(m[1]::integer), (m[1]::integer >> 20) + 1, m[2]::bigint) e
+		) in_store ON true
+		WHERE account = ANY (kin) AND card = named AND is_shown AND least(d.at, in_store.at) <= queued_at
 			AND action IN ('block', 'unblock', 'replace')
 		ORDER BY no + 0 DESC -- keeps the planner from reading the decisions of all accounts
 		LIMIT 1
 	);
 BEGIN
 	refusal := CASE
-		WHEN owner <> ALL (kin) OR used_since IS NULL OR used_since > queued_at THEN 7
+		WHEN owner <> ALL (kin) OR NOT trib.was_in_use(kin, named, is_shown, queued_at) THEN 7
 		WHEN last_action <> 'unblock' THEN 8
 	END;
 
@@ -204,6 +222,20 @@ LANGUAGE sql STABLE AS $$
 	WHERE store = node AND order_no <> queued_order AND earlier_at > now() - interval '30 days'
 $$;
 
+-- The same for the member code of a queued order, within 24 hours. A stolen host could otherwise present the codes of 30
+-- days at once, each within the limit of its own day.
+CREATE OR REPLACE FUNCTION trib.has_room_for_queued_code(of uuid, code_s bigint, node integer, queued_amount bigint)
+RETURNS boolean
+LANGUAGE sql STABLE AS $$
+	SELECT (
+		coalesce(sum(amount), 0) + queued_amount > trib.store_quota('queued', node)
+		OR coalesce(sum(amount) FILTER (WHERE account = of), 0) + queued_amount
+			> trib.store_quota('queued_per_card', node)
+	) IS NOT TRUE
+	FROM trib.code_use
+	WHERE queued_at > now() - interval '1 day' AND trib.store_of(holder) = node AND (account, made_s) <> (of, code_s)
+$$;
+
 -- Returns what trib.try_pin() returns, for the sealed PIN of a queued order, which a store may send with many wants
 -- (SF3). Once it was wrong, it stays so, and is not counted again. The verdict is 5 if `shortfall` exceeds what is left
 -- of the order's amount. A right PIN resets no count, because a stolen host could send it between its guesses. With
@@ -219,7 +251,13 @@ BEGIN
 		verdict := 2;
 		in_a_row := (SELECT failures FROM trib.pin_count WHERE account = of);
 		RETURN;
-	ELSIF is_earlier AND NOT trib.has_room_for_earlier_pin(of, node, queued_order, queued_amount) THEN
+	ELSIF is_earlier AND (
+		NOT trib.has_room_for_earlier_pin(of, node, queued_order, queued_amount)
+		OR EXISTS ( -- the order would count for that other account
+			SELECT FROM trib.queued_pin
+			WHERE (store, order_no) = (node, queued_order) AND earlier_of <> ALL (trib.kin(of))
+		)
+	) THEN
 		verdict := 6;
 		RETURN;
 	END IF;
@@ -413,7 +451,7 @@ $$;
 -- a grant, so only that counts the order. It locks nothing, because only the writer of the books calls it.
 CREATE OR REPLACE FUNCTION trib.use_code(
 	of uuid, code_s bigint, asker integer, code_order text, order_amount bigint, shortfall bigint,
-	needs_grant boolean, most bigint
+	needs_grant boolean, most bigint, is_queued boolean
 )
 RETURNS boolean
 LANGUAGE plpgsql AS $$
@@ -434,8 +472,11 @@ BEGIN
 	DELETE FROM trib.code_use
 	WHERE ctid = ANY (ARRAY(SELECT ctid FROM trib.code_use WHERE day < today - 32 ORDER BY day LIMIT 10));
 
-	INSERT INTO trib.code_use AS u (account, made_s, holder, order_no, day, code_limit, amount, counted)
-	VALUES (of, code_s, asker, code_order, today, most, order_amount, order_amount * (NOT needs_grant)::integer)
+	INSERT INTO trib.code_use AS u (account, made_s, holder, order_no, day, code_limit, amount, counted, queued_at)
+	VALUES (
+		of, code_s, asker, code_order, today, most, order_amount, order_amount * (NOT needs_grant)::integer,
+		CASE WHEN is_queued THEN now() END
+	)
 	ON CONFLICT (account, made_s) DO UPDATE
 	SET code_limit = most, amount = order_amount, counted = greatest(u.counted, excluded.counted);
 	RETURN true;

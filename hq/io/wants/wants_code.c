@@ -65,6 +65,11 @@ struct wants_code hq_wants_open_code(const struct hq_stream *s, const Trib__V1__
 	return opened;
 }
 
+static bool is_queued(const struct wants_asked *a)
+{
+	return a->queued_order[0] != '\0';
+}
+
 static void end(struct code_check *x, int err)
 {
 	x->done(x->ctx, err == 0 ? &x->verdict : NULL);
@@ -108,13 +113,14 @@ static void count(struct code_check *x, bool is_right, int64_t limit)
 	};
 	x->op.statements[0] = (struct book_statement){
 		.sql = try_code_sql,
-		.n_params = 11,
+		.n_params = 12,
 		.values = { number(x->numbers[0], holder_of(s->node, s->incarnation)),
 			    number(x->numbers[1], (int64_t)a->id), is_right ? "t" : "f",
 			    x->prefix == MEMBER_CODE_PAY ? "t" : "f", x->account,
 			    number(x->numbers[2], a->code.made_s), a->code.order_no,
 			    number(x->numbers[3], a->code.amount), number(x->numbers[4], shortfall),
-			    needs_grant ? "t" : "f", number(x->numbers[5], limit) },
+			    needs_grant ? "t" : "f", number(x->numbers[5], limit),
+			    is_queued(a) ? "t" : "f" },
 		.want_rows = 1,
 	};
 	book_submit(hq_wants.h->book, &x->op);
@@ -144,7 +150,7 @@ void hq_wants_try_code(const struct wants_asked *asked, enum member_code_prefix 
 
 	*x = (struct code_check){ .asked = *asked,
 				  .prefix = prefix,
-				  .verdict.found = PIN_REFUSED,
+				  .verdict.found = is_queued(asked) ? PIN_MISSING : PIN_REFUSED,
 				  .done = done,
 				  .ctx = ctx };
 	sodium_bin2hex(x->account, sizeof(x->account), asked->account, ACCOUNT_ID_BYTES);
