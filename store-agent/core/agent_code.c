@@ -37,11 +37,11 @@ static int64_t amount_wanted(enum code decision, const struct till_facts *facts)
 	return agent_code_amount(facts->priced) + (is_partial ? facts->need.amount : 0);
 }
 
-static bool is_within_limit(const struct agent_case *x, int64_t amount)
+bool agent_has_room_for_code(const struct agent_case *x, int64_t amount)
 {
 	int64_t limit = rules_account_type(x->t->rules, x->l->account->type)->code_limit;
 
-	return limit > 0 && amount <= limit - x->l->code.paid_today;
+	return !x->l->code.is_used && limit > 0 && amount <= limit - x->l->code.paid_today;
 }
 
 /* In other stores the tag of every real code is wrong, and must not count as a guess. */
@@ -100,7 +100,7 @@ enum code agent_judge_code(const struct agent_case *x, enum code decision)
 		return require_pin(x, false, DETAIL(NULL, NULL));
 	use->is_proof = true;
 	use->amount = is_top_up ? x->c->top_up.from_balance : amount_wanted(decision, x->facts);
-	if (use->is_used || by_hq == PIN_USED_UP || !is_within_limit(x, use->amount))
+	if (by_hq == PIN_USED_UP || !agent_has_room_for_code(x, use->amount))
 		return require_pin(
 			x, false,
 			DETAIL("会员码已用过，或超出今日免密额度",
@@ -140,8 +140,8 @@ bool agent_may_code_pay(const struct agent_case *x, enum code decision)
 {
 	const struct agent_code *code = &x->c->code;
 
-	if (!agent_has_code_for_pin(x->c, x->l) || !code->is_fresh || x->l->code.is_used ||
-	    !is_within_limit(x, amount_wanted(decision, x->facts)))
+	if (!agent_has_code_for_pin(x->c, x->l) || !code->is_fresh ||
+	    !agent_has_room_for_code(x, amount_wanted(decision, x->facts)))
 		return false;
 	return own_tag(x) != AGENT_TAG_NONE || (code->has_hq_tag && x->a->link == AGENT_LINK_OPEN);
 }

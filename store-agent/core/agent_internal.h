@@ -210,6 +210,9 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
  * stays empty, the sale is refused with the returned code. */
 enum code agent_queue_offer(const struct agent_case *x, enum code refusal);
 
+/* MC3 Whether this store has not seen the command's member code used, and today's limit has room for so many fen. */
+bool agent_has_room_for_code(const struct agent_case *x, int64_t amount);
+
 /* True if a member code could replace the PIN of this till's sale while the store is offline. */
 bool agent_could_code_pay(const struct agent *a, const struct agent_command *c,
 			  const struct agent_loaded *l);

@@ -125,6 +125,9 @@ enum code agent_queue_offer(const struct agent_case *x, enum code refusal)
 	code = price_slip(x, &slip);
 	if (code == CODE_OK && sold_has_included(slip)) /* only an entry counts against `per_day` */
 		return refuse(x, CODE_NOT_QUEUED, QUEUE_NOT_BY_BALANCE, 0);
+	if (code == CODE_OK && c->code.has_hq_tag && c->pin == AGENT_PIN_ABSENT &&
+	    !agent_has_room_for_code(x, slip->payable))
+		return CODE_PIN_REQUIRED;
 	if (code == CODE_OK)
 		code = judge_amount(x, slip->payable);
 	if (code != CODE_OK)
@@ -188,9 +191,10 @@ enum code agent_queue_judge_proof(const struct agent_case *x)
 		return CODE_UNKNOWN_CARD;
 	case PIN_CARD_BLOCKED:
 		return CODE_CARD_BLOCKED;
+	case PIN_REFUSED: /* for a quota */
+		return CODE_PIN_UNAVAILABLE;
 	case PIN_WRONG:
 	case PIN_LOCKED:
-	case PIN_REFUSED:
 		break;
 	}
 	return is_by_code ? CODE_PIN_REQUIRED : agent_refuse_pin(x->a, x->c, &w->pin, x->out);

@@ -207,7 +207,9 @@ void requests_load(struct store *s, const struct agent_command *c)
 				  .loaded = { .command = c, .with = &l->core } };
 
 	recheck_pin(c, l);
-	if (agent_is_from_queue(c) && c->pin == AGENT_PIN_ABSENT && !c->sale.is_walk_in)
+	/* SF7 A typed PIN shows that the owner agrees, but only if the account has one. */
+	if (agent_is_from_queue(c) && !c->sale.is_walk_in &&
+	    (c->pin == AGENT_PIN_ABSENT || (l->core.has_account && !l->core.pin.is_set)))
 		command_reader_of(c)->command.pin = AGENT_PIN_SEALED;
 	if (l->core.has_account &&
 	    (l->core.account->member != ACCOUNT_WITHOUT_MEMBER || s->members->sync.birthdays.n > 0))
@@ -216,7 +218,7 @@ void requests_load(struct store *s, const struct agent_command *c)
 		load_budgets(s, c);
 	if (c->verb == AGENT_VERB_SALE && c->sale.n_lines > 0 && l->core.has_account)
 		load_included(s, c, l->core.account);
-	if (agent_is_purchase(c) && c->code.has_tags && l->core.has_account)
+	if (agent_is_purchase(c) && c->code.has_tags)
 		load_code_use(s, c);
 	s->api->requests.loaded = l;
 	(void)store_step(s, &ev);
@@ -380,7 +382,9 @@ static void answer_queued(struct store *s, const struct agent_answer *x, struct 
 		s->is_turn_broken |=
 			journal_put_queued(s->journal, &o) < 0 ||
 			(c->code.has_hq_tag &&
-			 journal_put_code_use(s->journal, c, o.card, o.at_ms, o.sale->payable) < 0);
+			 journal_put_code_use(s->journal, c,
+					      s->api->requests.loaded->core.account->id, o.at_ms,
+					      o.sale->payable) < 0);
 		queue_sender_wake(&s->api->sender);
 	}
 	if (x->keep_key && journal_keep_key(s->journal, x->command, q->status, 0, "", 0) < 0)

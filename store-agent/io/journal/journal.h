@@ -101,7 +101,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
  * sums. */
 void journal_load_budgets(struct journal *j, unsigned int everys, int32_t day);
 
-/* Add `code` to what journal_load() has returned, which must have an account. */
+/* Add `code` to what journal_load() has returned, also if this store lacks the account. */
 void journal_load_code_use(struct journal *j, uint32_t code_time, int32_t today);
 
 /* MC3 Count so many fen against the command's member code, in the open transaction. */

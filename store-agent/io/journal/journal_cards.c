@@ -164,8 +164,15 @@ void journal_load_named(struct journal *j, const struct agent_command *c)
 
 	l->named = j->named;
 	if (agent_is_from_queue(c) && l->queued.masked != NULL) {
+		struct agent_card successor = { .state = CARD_ACTIVE };
+
 		l->card = read_hashed(j, l->queued.card);
 		l->has_account = read_merged(j);
+		/* SF7 A card that was replaced still pays, but only while its account can. */
+		if (l->has_account && l->card.state == CARD_REPLACED)
+			load_by_account(j, c, &successor);
+		if (successor.state != CARD_ACTIVE)
+			l->card.state = CARD_BLOCKED;
 		return;
 	}
 	if (c->card_no == NULL) {

@@ -10,7 +10,8 @@ void journal_load_code_use(struct journal *j, uint32_t code_time, int32_t today)
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_CODE_USE_SUM);
 	struct agent_code_use *use = &j->loaded.core.code;
 
-	journal_bind_blob(st, 1, j->account.id, ACCOUNT_ID_BYTES);
+	journal_bind_blob(st, 1, j->loaded.core.has_account ? j->account.id : j->named,
+			  ACCOUNT_ID_BYTES);
 	journal_bind_int(st, 2, code_time);
 	journal_bind_int(st, 3, today);
 	if (!journal_row(j, st))
