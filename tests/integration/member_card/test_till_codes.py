@@ -69,7 +69,6 @@ class TillCodes(MemberCodeCase):
 
             self.assert_balance(account, before - 3000)
 
-    @pytest.mark.quick
     def allow_queue(self, *hosts):
         for host in hosts:
             self.chain.set_quota("queued", 200000, store=host["store"])
@@ -117,6 +116,33 @@ class TillCodes(MemberCodeCase):
         for account, fen in ((known, 57000), (unknown, 57000), (forged, 60000)):
             self.assert_balance(account, fen)
 
+    def test_a_store_that_lacks_the_account_queues_its_code_once_and_within_the_limit(self):
+        account, _ = self.member()
+        self.allow_queue(self.b)
+        code = self.code_of(account)
+
+        with self.chain.offline(self.b):
+            order = self.sell(self.b, code, 3000, 202, queue=True)
+            self.sell(self.b, code, 3000, "pin_required", queue=True)
+            self.sell(self.b, self.code_of(account), 17001, "pin_required", queue=True)
+
+        self.assertEqual(self.wait_ended(self.b, order), ["done"])
+
+    def test_queued_codes_fetch_no_more_in_a_day_than_the_store_may_queue_and_then_wait(self):
+        first, second, last = (self.member()[0] for _ in range(3))
+        self.allow_queue(self.c)
+        with self.chain.offline(self.c):
+            orders = [self.sell(self.c, self.code_of(account), amount, 202, queue=True)
+                      for account, amount in ((first, 3000), (second, 3000), (last, 100))]
+            self.chain.set_quota("queued", 5000, store=self.c["store"])
+
+        self.assertEqual(self.wait_ended(self.c, orders[0], orders[2]), ["done", "done"])
+        self.assert_balance(second, 60000)
+
+        self.chain.set_quota("queued", 200000, store=self.c["store"])
+        self.assertEqual(self.wait_ended(self.c, orders[1]), ["done"])
+
+    @pytest.mark.quick
     def test_case_1_a_code_pays_offline_and_its_order_is_replayed_after_an_hour(self):
         self.open_own_store("0201")
         account, _ = self.member()

@@ -1,5 +1,6 @@
 """An offline store accepts a card at its own risk, and has it pay later (SF1 to SF7), through real daemons."""
 
+import contextlib
 import json
 import pathlib
 import shutil
@@ -193,10 +194,49 @@ class Queue(QueueCase):
             self.at_hq("cards/replace", card_no=old, new_card_no=linked)
             self.at_hq("imports", rows=[{"card_no": imported, "store": "0101", "principal": 50000}])
         self.wait_sent()
-        self.settle(orders[0], "unknown_card", tender="stored_value")
+        for any_pin in ({}, {"pin": "0000"}):
+            self.settle(orders[0], "unknown_card", tender="stored_value", **any_pin)
 
         self.assertEqual([self.state(x)["why"] for x in orders], ["unknown_card"] * 5)
         self.assertEqual([self.of_card(x) for x in (opened, opened_here, in_stock, old, imported)], [50000] * 5)
+
+    def test_a_card_in_stock_does_not_pay_by_a_later_merge_or_a_top_up_that_hq_lacks(self):
+        cards = gone, stays, unbooked = [f"6001{next(self.numbers):06d}" for _ in range(3)]
+        older = [self.booked_card(50000), self.booked_card(50000)]
+        for card in cards:
+            self.call(self.other, "cards", card_no=card)
+        self.wait_for(self.other)
+
+        with contextlib.ExitStack() as outage:
+            outage.enter_context(self.chain.offline(self.host))
+            orders = [self.queue(self.host, card, 20000) for card in cards]
+            for merged, into in ((gone, older[0]), (older[1], stays)):
+                self.at_hq(f"accounts/{self.account_of(merged)}/merge", into=self.account_of(into))
+            with self.chain.offline(self.other):
+                self.top_up(self.other, unbooked, 50000)
+                outage.close()
+                self.wait_sent()
+                self.assertEqual([self.state(x)["why"] for x in orders], ["unknown_card"] * 3)
+        self.wait_for(self.other)
+        self.settle(orders[2], "unknown_card", tender="stored_value")
+
+        wait_until(lambda: [self.of_card(x) for x in cards] == [50000] * 3, what="the balances after both sweeps")
+
+    def test_a_block_counts_from_its_time_in_an_offline_store_and_a_blocked_successor_refuses(self):
+        lost, replaced = self.known_card(50000), self.known_card(50000)
+
+        with self.chain.offline(self.host):
+            with self.chain.offline(self.other):
+                self.call(self.other, "cards/block", 200, card_no=lost)
+                orders = [self.queue(self.host, card, 3000) for card in (lost, replaced)]
+            self.wait_for(self.other)
+            for card in (lost, replaced):
+                self.at_hq("cards/replace", card_no=card, new_card_no=f"7{card}")
+            self.at_hq("cards/block", card_no=f"7{replaced}")
+        self.wait_sent()
+
+        self.assertEqual([(self.state(x)["why"], self.of_card(card)) for x, card in zip(orders, (lost, replaced))],
+                         [("card_blocked", 50000)] * 2)
 
     def test_a_card_or_pin_that_is_replaced_later_still_pays(self):
         cards = replaced, new_pin, both, merged = [self.known_card(50000, pin=PIN) for _ in range(4)]
