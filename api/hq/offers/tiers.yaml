@@ -5,7 +5,7 @@ paths:
       operationId: setTier
       tags: [Cards]
       summary: Give a tier by hand; an empty one takes it back
-      description: Giving a tier counts against the user's quota `awards`. Beyond it the answer is `quota_exceeded`.
+      description: The days' price counts against the user's quota `awards`. Beyond it the answer is `quota_exceeded`.
       x-title: [人工授予等级, Award a tier]
       x-rights: [cards, propose]
       x-handler: call_set_tier

@@ -371,6 +371,10 @@ components:
         - zh: 这是其他门店的小票，本机不能退出款项。请在店长收银机上退款，或退到卡上。
           en: >-
             This till may not pay out money for another store's sale. Refund it at the manager's till, or onto the card.
+        - zh: 此账户近 7 天内未经核验就重设过密码或补过卡，此后入账的钱须由总部客服退还。
+          en: >-
+            This account got a new PIN or card without proof in the last 7 days. Only support at HQ can pay back what it
+            has received since.
         - zh: 这笔消费曾退到卡上，后来又取消了，本机不能退出款项。请在店长收银机上办理，或重新退到卡上。
           en: >-
             This sale was refunded onto the card before, so this till may not pay out money for it. Use the manager's

@@ -124,7 +124,7 @@ components:
       minLength: 4
       maxLength: 12
       pattern: ^[0-9]+$
-      description: 4 to 12 digits. It is in no journal, no stored answer and no log.
+      description: 4 to 12 digits; a new one is no run or repeat. It is in no journal, no stored answer and no log.
 
     TraceId:
       type: string
