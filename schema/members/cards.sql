@@ -1616,7 +1616,7 @@ BEGIN
 			OFFSET 0 -- keeps it one lookup by index for each account
 		) j, trib.fields_of(j.bytes, 15) effect
 		WHERE trib.int_of(effect, 2) = 1 AND trib.is_booked(j.store, j.incarnation, j.seq)
-			AND (j.kind <> trib.kind_no('booked_late') OR trib.int_of(trib.field_of(j.bytes, j.kind), 5) = 3)
+			AND (j.kind <> trib.kind_no('booked_late') OR trib.int_of(trib.field_of(bytes, j.kind), 5) = 3)
 	);
 END
 $$;

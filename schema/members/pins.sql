@@ -148,7 +148,8 @@ DECLARE
 BEGIN
 	IF linked IS NOT NULL THEN
 		RETURN linked <= then_at;
-	ELSIF EXISTS (SELECT FROM trib.card_decision WHERE account = ANY (kin) AND action = 'merge' AND at > then_at) THEN
+	END IF;
+	IF EXISTS (SELECT FROM trib.card_decision WHERE account = ANY (kin) AND action = 'merge' AND at > then_at) THEN
 		RETURN EXISTS (SELECT FROM trib.archived_account WHERE account = named AND has_sale) OR EXISTS (
 			SELECT FROM trib.account_entry
 			WHERE of = named AND kind = ANY (trib.kind_nos('top_up', 'sale', 'issued')) AND at <= then_at
@@ -222,8 +223,8 @@ LANGUAGE sql STABLE AS $$
 	WHERE store = node AND order_no <> queued_order AND earlier_at > now() - interval '30 days'
 $$;
 
--- The same for the member code of a queued order, within 24 hours. A stolen host could otherwise present the codes of 30
--- days at once, each within the limit of its own day.
+-- The same for the member code of a queued order, within 24 hours. A stolen host could otherwise present the codes of
+-- 30 days at once, each within the limit of its own day.
 CREATE OR REPLACE FUNCTION trib.has_room_for_queued_code(of uuid, code_s bigint, node integer, queued_amount bigint)
 RETURNS boolean
 LANGUAGE sql STABLE AS $$
@@ -233,7 +234,8 @@ LANGUAGE sql STABLE AS $$
 			> trib.store_quota('queued_per_card', node)
 	) IS NOT TRUE
 	FROM trib.code_use
-	WHERE queued_at > now() - interval '1 day' AND trib.store_of(holder) = node AND (account, made_s) <> (of, code_s)
+	WHERE queued_at > now() - interval '1 day' AND trib.store_of(holder) = node
+		AND (account, made_s) <> (of, code_s)
 $$;
 
 -- Returns what trib.try_pin() returns, for the sealed PIN of a queued order, which a store may send with many wants

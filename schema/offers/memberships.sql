@@ -461,7 +461,8 @@ BEGIN
 			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,
 			greatest(last_day - greatest(upper(paid_days) - 1, today), 0) free_days,
 			daterange(today, greatest(today, last_day), '(]') ahead,
-			trib.count_all_days(CASE store WHEN 0 THEN paid_days * multirange(ahead) ELSE '{}' END) imported,
+			trib.count_all_days(CASE store WHEN 0 THEN paid_days * multirange(ahead) ELSE '{}' END)
+				imported,
 			LATERAL (SELECT free_days + imported) x(unsold)
 		WHERE last_day > today AND last_day >= first_day
 	);

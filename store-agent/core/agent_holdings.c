@@ -95,8 +95,8 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 }
 
 /* Choose what the keep rules don't let stay. The usual store keeps what a sale takes first, and any other store what
- * a sale takes last. Of an account that is idle or leaving, all value goes, and once that is gone, its points. Packages and coupons go only if the account is leaving
- * (EN2), or if this store is ONLINE. */
+ * a sale takes last. Of an account that is idle or leaving, all value goes, and once that is gone, its points.
+ * Packages and coupons go only if the account is leaving (EN2), or if this store is ONLINE. */
 static size_t choose_surplus(const struct agent *a, const struct agent_command *c,
 			     const struct agent_loaded *l, const struct till_context *t,
 			     struct holdings_move *moves)

@@ -62,5 +62,6 @@ FROM page;
 -- name: count_award(caller, account, tier, until)
 -- Returns whether the user's quota `awards` allows the award. An account counts once a day, with its largest one.
 SELECT trib.count_award(
-	'user', @caller, trib.price_of_days(@tier, @until::date - trib.chain_today() + 1), trib.format_account(@account::uuid)
+	'user', @caller, trib.price_of_days(@tier, @until::date - trib.chain_today() + 1),
+	trib.format_account(@account::uuid)
 );

@@ -69,12 +69,14 @@ WITH bookings AS MATERIALIZED (
 		LATERAL (
 			-- Without value in transit: the entry that covers a grant for a sale is that sale.
 			SELECT least(coalesce(sum(principal + bonus), 0), 1e15)::int8 AS balance,
-				{SUM_AT(principal, u.holder)} AS held_principal, {SUM_AT(bonus, u.holder)} AS held_bonus,
+				{SUM_AT(principal, u.holder)} AS held_principal,
+				{SUM_AT(bonus, u.holder)} AS held_bonus,
 				{SUM_AT(principal, 0)} AS pooled_principal, {SUM_AT(bonus, 0)} AS pooled_bonus,
 				min(lot) < max(lot) AND min(last_day) FILTER (WHERE node = 0)
 					< max(last_day) FILTER (WHERE node = u.holder) AS is_pool_sooner
 			FROM trib.holding h,
-				coalesce(CASE WHEN bonus > 0 THEN expires ELSE principal_expires END, 'infinity') last_day
+				coalesce(CASE WHEN bonus > 0 THEN expires ELSE principal_expires END, 'infinity')
+					last_day
 			WHERE account = e.account AND NOT is_empty
 				AND unit = 1 AND principal + bonus > 0 -- unit 1 value
 				AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot OFFSET 0)

@@ -44,8 +44,8 @@ coalesce({last_day} - date '1970-01-01', 2147483647)
 -- fragment: SUMS
 -- For each holder and unit, a row with the sums of what is live, of what is wanted (`moved`), and of the part of that
 -- which the reader issued (`own`). Slices in transit count for the store that gets them; their lots' terms are in the
--- pool's row. Unless a lot is wanted, a store's `entries` lists the wanted slices for read_slice() in account_view.c. As
--- rows of their own, they would need another subquery.
+-- pool's row. Unless a lot is wanted, a store's `entries` lists the wanted slices for read_slice() in account_view.c.
+-- As rows of their own, they would need another subquery.
 SELECT r.node, NULL::int8 AS lot, r.unit,
 	least(sum(s.p), {HELD_MAX})::int8 AS principal,
 	least(sum(s.b), {HELD_MAX})::int8 AS bonus,

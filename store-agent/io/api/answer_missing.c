@@ -69,8 +69,8 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 		set_message(
 			error,
 			"暂时无法验证支付密码。会员可在会员页开启“免密支付”，再出示会员码付款。",
-			"The PIN cannot be checked now. The member can turn on \"Pay without PIN\" on the member's page, "
-			"and pay by the member code.");
+			"The PIN cannot be checked now. The member can turn on \"Pay without PIN\" on the member's "
+			"page, and pay by the member code.");
 	else if (x->is_unconfirmed)
 		set_message(error, "本店没有这张卡的记录，暂时无法向总部核实。",
 			    "This store does not know the card; HQ cannot be asked now.");

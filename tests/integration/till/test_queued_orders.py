@@ -303,7 +303,8 @@ class Queue(QueueCase):
         accounts = self.account_of(card), self.account_of(unguarded)
 
         with self.chain.offline(self.host):
-            orders = [self.order(self.host, "sales", 202, account=x, pin=PIN, amount=15000, queue=True) for x in accounts]
+            orders = [self.order(self.host, "sales", 202, account=x, pin=PIN, amount=15000, queue=True)
+                      for x in accounts]
             self.assertEqual(self.queue(self.host, card, 5001, "not_queued", pin=PIN)["error"]["why"], "card_quota")
         self.wait_sent()
 
