@@ -408,22 +408,28 @@ BEGIN
 END
 $$;
 
--- Returns the fen for which the newest rules would sell so many days of a tier: by its longest plan that is no longer,
--- or else by its shortest one. Returns 0 if the tier has no plan.
+-- Returns the fen that so many days of a tier would cost, by the newest rules that sell it, or else 0. That is the rate
+-- of its longest plan that is no longer, or else of its shortest one. A cheap trial does not lower it below the rate
+-- of the longest plan of all.
 CREATE OR REPLACE FUNCTION trib.price_of_days(of_tier text, n bigint) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	top bytea;
+	fen bigint;
 BEGIN
-	IF n <= 0 THEN
-		RETURN 0;
-	END IF;
-	RETURN greatest(0, (
-		SELECT round((p->>'price')::numeric * n / days)
-		FROM (SELECT parts FROM trib.rule_set ORDER BY version DESC LIMIT 1) newest,
-			jsonb_path_query(trib.rule_file(parts), '$.memberships[*]') p,
-			coalesce(nullif((p->>'days')::integer, 0), (p->>'months')::integer * 365 / 12) days
-		WHERE p->>'tier' = of_tier
-		ORDER BY days > n, abs(days - n), (p->>'price')::numeric DESC
-		LIMIT 1
-	));
+	FOR top IN SELECT parts FROM trib.rule_set WHERE n > 0 AND parts IS NOT NULL ORDER BY version DESC LOOP
+		SELECT n * greatest(
+			(array_agg(rate ORDER BY days > n, abs(days - n), rate DESC))[1],
+			(array_agg(rate ORDER BY days DESC, rate DESC))[1]
+		)
+		INTO fen
+		FROM jsonb_path_query(trib.rule_file(top), '$.memberships[*]') p,
+			coalesce(nullif((p->>'days')::integer, 0), (p->>'months')::integer * 365 / 12) days,
+			LATERAL (SELECT (p->>'price')::numeric / days) x(rate)
+		WHERE p->>'tier' = of_tier;
+
+		EXIT WHEN fen IS NOT NULL;
+	END LOOP;
+	RETURN coalesce(fen, 0);
 END
 $$;
 

@@ -6,6 +6,7 @@ import pytest
 
 from harness import wait_until
 from salon_case import RULES, SalonCase
+from tier_rules import publish
 
 PIN, THIEFS = "4826", "135790"
 
@@ -13,7 +14,8 @@ PIN, THIEFS = "4826", "135790"
 @pytest.mark.slow
 class Worth(SalonCase):
     rules = {**RULES, "account_types": [*RULES["account_types"], {"name": "short", "principal_days": 1}],
-             "memberships": [*RULES["memberships"], {"id": "gold-week", "tier": "gold", "days": 7, "price": 14000}]}
+             "memberships": [*RULES["memberships"], {"id": "gold-week", "tier": "gold", "days": 7, "price": 14000},
+                             {"id": "gold-trial", "tier": "gold", "days": 30, "price": 100}]}
     day = 1
 
     def pass_days(self, n):
@@ -39,6 +41,8 @@ class Worth(SalonCase):
         years, days = self.imported("2030-01-31"), self.imported(f"2027-03-{self.day + 3:02}")
         member = self.without_card()
 
+        publish(self.chain, {**self.rules, "memberships": []})
+        self.addCleanup(publish, self.chain, self.rules)
         self.take_over(years, "support_needed")
         self.take_over(days)
         self.change(self.a, "transfer", card_no=years, into_account=member,
@@ -98,7 +102,8 @@ class Worth(SalonCase):
         self.buy_year(self.a, card)
         self.chain.set_quota("awards", 100000, store="0102")
 
-        self.change(self.b, "extend", "support_needed", card_no=card, days=366)
+        for days in (366, 364):
+            self.change(self.b, "extend", "support_needed", card_no=card, days=days)
         for expect in (200, 200, "support_needed"):
             self.change(self.b, "extend", expect, card_no=card, days=20)  # at the price of the week card
 
