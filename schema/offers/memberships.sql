@@ -104,13 +104,14 @@ BEGIN
 	SET given_again_at = least(given_again_at, now())
 	WHERE account = ANY (kin) AND (tier, not_before) = (NEW.given, NEW.given_until + 1);
 
-	IF OLD.given IS NOT NULL AND free_from <= OLD.given_until THEN
+	-- A lengthened award gets a row too, so that a later cut reaches the sales that wait for its former end.
+	IF OLD.given IS NOT NULL AND OLD.given_until >= trib.chain_today() THEN
 		UPDATE trib.award_cut
 		SET begins = free_from
 		WHERE account = ANY (kin) AND tier = OLD.given AND begins > free_from;
 
 		INSERT INTO trib.award_cut (account, tier, not_before, begins)
-		VALUES (NEW.account, OLD.given, OLD.given_until + 1, free_from);
+		VALUES (NEW.account, OLD.given, OLD.given_until + 1, least(free_from, OLD.given_until + 1));
 
 		PERFORM trib.notify_holders(kin[1])
 		WHERE EXISTS (SELECT FROM trib.membership WHERE account = ANY (kin) AND not_before > free_from);

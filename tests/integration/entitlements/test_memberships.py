@@ -226,6 +226,7 @@ class OneDay(MembershipsCase):
         month = self.buy(self.a, card)
         self.chain.wait_booked()
 
+        self.award(card, "gold", "--until", "2027-12-31")
         self.award(card, "gold", "--until", "2027-03-20")
         shortened = self.agreed(card, self.a, tier="gold")["paid_until"]
         revoked = self.award(card, "--revoke")
