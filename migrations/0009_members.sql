@@ -15,6 +15,7 @@ CREATE TABLE trib.member_change (
 	last4 bytea,
 	birthday bytea,
 	has_number boolean NOT NULL DEFAULT false, -- `phone` is not the hash of ""
+	has_birthday boolean NOT NULL DEFAULT false, -- the same for `birthday`
 	moved_from uuid[]              -- the accounts that have had it before merges; their homes keep a copy
 );
 CREATE INDEX ON trib.member_change (account);

@@ -167,7 +167,7 @@ BEGIN
 			(SELECT nullif(s.account, s.card) FROM trib.card_state s WHERE s.card = x.account) AS linked_to
 		FROM jsonb_to_recordset(changes) AS x(
 			account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea,
-			has_number boolean
+			has_number boolean, has_birthday boolean
 		)
 	LOOP
 		CONTINUE WHEN c.home IS NULL;
@@ -230,7 +230,8 @@ BEGIN
 			INSERT INTO trib.phone_change (account) VALUES (c.remaining);
 		END IF;
 		INSERT INTO trib.member_change (
-			account, entered_for, priority, source, at, sealed, phone, last4, birthday, has_number
+			account, entered_for, priority, source, at, sealed, phone, last4, birthday,
+			has_number, has_birthday
 		)
 		VALUES (
 			c.remaining, c.account,
@@ -248,7 +249,7 @@ BEGIN
 				ELSE to_timestamp(least(greatest(c.at_ms, 0) / 1000.0, extract(epoch FROM now())))
 			END,
 			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account),
-			c.has_number IS TRUE
+			c.has_number IS TRUE, c.has_birthday IS TRUE
 		);
 		IF latest IS NOT NULL THEN
 			PERFORM trib.drop_older_hashes(c.remaining);

@@ -79,7 +79,10 @@ BEGIN
 		SELECT a.account
 		FROM trib.account a
 		WHERE a.account = ANY (trib.accounts_of_member(of, trib.phone_of(of))) AND a.status <> 'closed'
-			AND EXISTS (SELECT FROM trib.member_change WHERE account = a.account AND birthday IS NOT NULL)
+			AND EXISTS (
+				SELECT FROM trib.member_change
+				WHERE account = a.account AND birthday IS NOT NULL AND has_birthday
+			)
 		ORDER BY a.opened_at, a.account
 		LIMIT 1
 	);

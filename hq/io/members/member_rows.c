@@ -28,6 +28,8 @@ void member_rows_add(struct member_rows *t, const struct hqd *h, const uint8_t *
 	add_hash(t, h, "phone", json_object_get(change, "phone"), MEMBER_PHONE_MAX);
 	if (json_string_length(json_object_get(change, "phone")) > 0)
 		sqltext_add(&t->changes, "\"has_number\":true,");
+	if (json_string_length(json_object_get(change, "birthday")) > 0)
+		sqltext_add(&t->changes, "\"has_birthday\":true,");
 	add_hash(t, h, "last4", json_object_get(change, "phone"), MEMBER_LAST4);
 	add_hash(t, h, "birthday", json_object_get(change, "birthday"), strlen("mm-dd"));
 	sqltext_add(&t->changes, "\"sealed\":\"\\");

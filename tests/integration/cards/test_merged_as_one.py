@@ -240,6 +240,8 @@ class AsOne(CardsCase):
         days = ["1992" + day(n)[4:] for n in range(2)]  # midnight may pass
         self.with_phone(self.other, "13700000004", birthday="1992" + day(100)[4:])
         self.with_phone(self.other, "13700000005")
+        cleared = self.with_phone(self.other, "13700000005", birthday=days[0])
+        self.hq(f"accounts/{self.account(cleared)}/member", clear=["birthday"])
 
         seconds = [self.with_phone(self.host, "13700000004", birthday=birthday) for birthday in days]
         first = self.with_phone(self.host, "13700000005", birthday=days[0])
