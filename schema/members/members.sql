@@ -543,7 +543,7 @@ BEGIN
 
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'phones_searched', node, jsonb_build_object('last_hour', in_hour + 1, 'last_day', in_day + 1)
-	WHERE counts
+	WHERE (counts OR named IS NOT NULL)
 		AND ((in_hour + 1) * 2 >= most_in_hour OR (in_day + 1) * 2 >= most_in_day)
 		AND NOT EXISTS (
 			SELECT FROM trib.exception WHERE kind = 'phones_searched' AND store = node AND state = 'open'
