@@ -266,7 +266,7 @@ class Days(FinanceCase):
                         ("store", "limit", "8888", "--set", "1.00", *WHY)):
             with self.subTest(command):
                 self.refused("There is no store 8888", *command)
-        self.refused("There is no user nobody", "quota", "set", "awards", "7", "--user", "nobody", *WHY)
+        self.refused("There is no user nobody", "quota", "set", "awards", "7.00", "--user", "nobody", *WHY)
 
     def test_an_entry_of_1970_makes_one_day_and_not_twenty_thousand(self):
         store_code = self.store()

@@ -134,7 +134,7 @@ class Posters(PaymentCase, MemberCodes):
         with self.chain.offline(self.chain.store(A)):
             error = self.chain.till(A, "POST", "/v1/sales", sale)[2]["error"]
 
-        self.assertIn("付款需输入密码", visitor.get("/").text)
+        self.assertIn("Paying needs your PIN", visitor.get("/").text)
         self.assertEqual(error["code"], "pin_unavailable")
         self.assertIn("免密支付", error["message"]["zh"])
 

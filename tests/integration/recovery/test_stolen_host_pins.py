@@ -30,7 +30,7 @@ class Stores(IncarnationsCase):
         return self.sell(host, self.no, amount, expect, pin=PIN)
 
     def guess(self, host, times):
-        return [self.sell(host, self.no, 100, "pin_wrong", pin="0000")["error"]["tries_left"] for _ in range(times)]
+        return [self.sell(host, self.no, 100, "pin_wrong", pin="5092")["error"]["tries_left"] for _ in range(times)]
 
     def test_one_count_for_the_home_and_all_others(self):
         self.assertEqual(self.guess(self.host, 4), [4, 3, 2, 1])
@@ -88,7 +88,7 @@ class Stores(IncarnationsCase):
 
     def test_the_first_pin_of_any_opening_stays(self):
         self.no = self.card(self.host, 5000)
-        for host, pin in ((self.other, PIN), (self.chain.store("0101"), "0000")):
+        for host, pin in ((self.other, PIN), (self.chain.store("0101"), "5092")):
             self.wait_for(self.host)
             with self.chain.offline(host):
                 self.call(host, "cards", card_no=self.no, pin=pin)
@@ -160,7 +160,7 @@ class Guessers(WantsCase):
     def test_20_stores_at_once_have_five_tries(self):
         self.open("crowd")
         self.stores += tuple(Store(self.chain, self.relay, f"01{i:02d}") for i in range(4, 22))
-        wants = [(store, self.ask(store, "crowd", "0000")) for store in self.stores if store is not self.c]
+        wants = [(store, self.ask(store, "crowd", "5092")) for store in self.stores if store is not self.c]
         self.assertEqual(sorted(store.verdict(want).pin for store, want in wants), [WRONG] * 5 + [LOCKED] * 15)
         self.restart_hq()
         self.assertEqual(self.found(self.b, "crowd", PIN), LOCKED)
@@ -171,7 +171,7 @@ class Guessers(WantsCase):
         cards = [f"victim{i}" for i in range(25)]
         for card in cards:
             self.open(card)
-        wants = [self.ask(self.c, card, "0000") for card in cards]
+        wants = [self.ask(self.c, card, "5092") for card in cards]
         self.assertEqual(sorted(self.c.verdict(want).pin for want in wants), [WRONG] * 20 + [REFUSED] * 5)
         self.assertEqual(self.found(self.c, cards[0], PIN), REFUSED)
         for n in range(1, 6):  # nor does it lock a card by its journal
@@ -183,7 +183,7 @@ class Guessers(WantsCase):
 
     def test_a_want_that_the_relay_sends_again_counts_once_and_its_pin_fits_no_other(self):
         self.open("again")
-        for pin in (PIN, "0000"):
+        for pin in (PIN, "5092"):
             sent = {"pin": self.seal(self.b, "again", pin), "id": self.b.last_want + 1, "is_pin_open": True}
             for _ in range(2):
                 self.b.want("again", **sent)
@@ -192,7 +192,7 @@ class Guessers(WantsCase):
             self.b.ends.clear()
             self.assertEqual(self.b.verdict(self.b.want("again", **sent)).pin, REFUSED)
             self.assertEqual(self.b.verdict(self.b.want("again", 100, pin=sent["pin"])).pin, REFUSED)
-        self.assertEqual(self.b.verdict(self.ask(self.b, "again", "0000")).pin_failures, 2)
+        self.assertEqual(self.b.verdict(self.ask(self.b, "again", "5092")).pin_failures, 2)
         self.prove()
 
     def queued(self, card, pin, order, amount):
@@ -219,7 +219,7 @@ class Guessers(WantsCase):
 
     def test_a_queued_orders_pin_counts_once_if_wrong_and_resets_no_count_if_right(self):
         self.open("counted")
-        tries = [("0000", "W"), ("0000", "W"), (PIN, "W"), (PIN, "R")]
+        tries = [("5092", "W"), ("5092", "W"), (PIN, "W"), (PIN, "R")]
 
         found = [self.b.verdict(self.b.want("counted", **self.queued("counted", pin, order, 100)))
                  for pin, order in tries]
