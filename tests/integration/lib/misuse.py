@@ -116,5 +116,5 @@ class Misuse:
         if schema.get("type") != "string" or "maxLength" not in schema or "enum" in schema:
             return schema.get("enum", [])
         digit = "[0-9" in schema.get("pattern", "") and "A-Z" not in schema["pattern"]
-        char = "7" if digit else "x"
-        return [char * schema["minLength"], char * schema["maxLength"]]
+        chars = "7395028461" if digit else "x"  # a PIN must be no repeat
+        return [(chars * length)[:length] for length in (schema["minLength"], schema["maxLength"])]

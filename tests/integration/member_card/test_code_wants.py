@@ -157,12 +157,12 @@ class StolenHosts(MemberCodes, WantsCase):
         self.assertEqual([self.ask(self.c, code, 1, amount=fen) for fen in (5001, 5000)], [USED_UP, GRANTED])
 
     def test_another_day_has_its_own_limit_and_old_uses_are_deleted(self):
-        for _ in range(3):
-            self.chain.sql("UPDATE trib.code_use SET day = day - 1"
+        for days in (1, 1, 32):  # the code of a queued order may come a month late
+            self.chain.sql(f"UPDATE trib.code_use SET day = day - {days}"
                            f" WHERE account = trib.parse_account('{self.account}')")
             self.assertEqual(self.ask(self.b, self.code_of(self.account), 20000), GRANTED)
 
-        self.assertEqual(self.chain.sql("SELECT trib.chain_today() - min(day) FROM trib.code_use"), [["1"]])
+        self.assertEqual(self.chain.sql("SELECT trib.chain_today() - min(day) FROM trib.code_use"), [["32"]])
 
     def test_a_screenshot_takes_nothing_after_5_minutes(self):
         code = self.code_of(self.account)

@@ -11,7 +11,7 @@ from hq_link_case import enroll
 from incarnations_case import REASON, IncarnationsCase
 from outputs import files_of
 from tills import owner_for
-from wants_case import Store, WantsCase
+from wants_case import Store, WantsCase, now_ms
 
 PIN = "271828"
 RIGHT, WRONG, LOCKED, REFUSED, USED_UP = 1, 2, 3, 4, 5
@@ -199,7 +199,8 @@ class Guessers(WantsCase):
         """The fields of a want of store B's queued order."""
         name = hashlib.blake2b(order.encode(), digest_size=16, key=struct.pack("<QQ", self.b.node, amount)).digest()
         sealed = wire.seal_for(self.relay.hq_key.public, self.b.account(card) + name + struct.pack("13s", pin.encode()))
-        return {"pin": sealed, "is_pin_open": True, "shown": card, "queued_order": order, "queued_amount": amount}
+        return {"pin": sealed, "is_pin_open": True, "shown": card, "queued_order": order, "queued_amount": amount,
+                "queued_ms": now_ms()}
 
     def test_a_queued_orders_pin_fetches_only_its_amount(self):
         self.open("queued")
