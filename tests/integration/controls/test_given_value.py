@@ -60,7 +60,7 @@ class GivenValue(HqCase):
 
     def test_support_revives_4000_yuan_on_a_replaced_card_only_with_approval(self):
         before = self.held()
-        self.expect(200, "an", "POST cards/replace", {"card_no": "dormant-large", "new_card_no": "60001234", **WHY})
+        self.ask_and_approve("an", "POST cards/replace", {"card_no": "dormant-large", "new_card_no": "60001234", **WHY})
 
         self.revive("quota_exceeded", "an", "large")
 

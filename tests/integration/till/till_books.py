@@ -63,7 +63,7 @@ class Till:
 
     def open(self, pin=None):
         card = f"c{len(self.cards)}"
-        self.post("/v1/cards", {"card_no": card, **({"pin": pin} if pin else {})})
+        self.post("/v1/cards", {"card_no": card, "member": {"name": card}, **({"pin": pin} if pin else {})})
         self.cards.append(card)
         last = self.case.store.till("GET", "/v1/health")[2]["seq"]["stored"]
         self.books.add(f"0107-1-{last}", None, [("account_opened", "none", "money", 0)])
