@@ -1,5 +1,6 @@
 """PINs at the till: when wrong ones count, who waits for a check, and that no file has a PIN."""
 
+import functools
 import os
 import signal
 import threading
@@ -248,11 +249,16 @@ class Repeating(PinCase):
 class WhileOneIsChecked(PinCase):
     """A check takes time: its sale waits, and other calls do not."""
 
+    @functools.cached_property
+    def cards_to_check(self):
+        """A test may look several times, but a card is opened only once."""
+        return self.card(), self.others()
+
     def seen_under_check(self, meanwhile):
         """Call `meanwhile` with a sale's body while the sale's PIN is being checked. Checks are
         done one after the other, so we first send sales of other cards, which the sale has to wait
         for. Returns (the sale's answer, what `meanwhile` returned)."""
-        card, others = self.card(), self.others()
+        card, others = self.cards_to_check
         for _ in range(50):
             body = card.sale_of(1)
             for lane, other in zip(self.lanes[3:], others):
