@@ -80,8 +80,8 @@ static void begin(const struct history *h, unsigned n_stores)
 	world_begin(&scene, &how);
 	type = scene.rules->account_types[0];
 	*type = *rules_account_type(NULL, "default");
-	type->has_top_up_max = type->has_balance_max = 1;
-	type->top_up_max = type->balance_max = AMOUNT_MAX;
+	type->has_anonymous_max = type->has_top_up_max = type->has_balance_max = 1;
+	type->anonymous_max = type->top_up_max = type->balance_max = AMOUNT_MAX;
 	type->consumption = h->consumption;
 	type->has_principal_days = h->principal_days > 0;
 	type->principal_days = h->principal_days;
