@@ -23,7 +23,7 @@ POINTS = ("store.before_append", "store.mid_append", "store.after_append", "stor
           "store.mid_close")
 LANES = 4
 PIN = "2580"
-WRONG = "0000"
+WRONG = "5092"
 
 
 class Calls:
