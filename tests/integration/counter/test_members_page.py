@@ -197,7 +197,8 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
         page.press("Escape")
         page.see("¥4,040.00 was not topped up")
         page.click("Go on")
-        page.see("Cash needs an open shift")
+        page.see("Cash needs an open shift", "dialog")
+        page.settle()
         page.press("0", "Enter")
         page.see("¥4,000.00 was not topped up")
         self.assertEqual(self.printer.next_job().pulses, 1)  # for the float
