@@ -108,9 +108,9 @@ class Store:
         finally:
             connection.close()
 
-    def fill(self, card, paid):
+    def fill(self, card, paid, **more):
         """Issue a card and top it up; returns its account."""
-        status, _, answer = self.till("POST", "/v1/cards", {"card_no": card})
+        status, _, answer = self.till("POST", "/v1/cards", {"card_no": card, **more})
         assert status == 201, answer
         status, _, top_up = self.till("POST", "/v1/top-ups", {
             "order_no": f"fill-{card}", "card_no": card, "paid": paid, "tender": "cash"})

@@ -20,6 +20,7 @@ import pytest
 from harness import Chain, http as call, seeds, wait_until
 from store_case import Case, Store, replay_of
 from till_books import Till, seq_of
+from tills import owner_for
 
 ROWS_MAX = 1000
 STEP = 500  # entries that one turn of the loop adds up
@@ -280,7 +281,7 @@ class Meanwhile(DayCase):
 
     def setUp(self):
         super().setUp()
-        self.store.fill("6001", 500000)
+        self.store.fill("6001", 500000, **owner_for(500000))
         threads = [threading.Thread(target=self.sell_many, args=(self.ENTRIES // 4, "6001", 1, p))
                    for p in "abcd"]
         for thread in threads:
