@@ -35,7 +35,7 @@ class HqSeq(CardsCase):
         return int(seq), bytes.fromhex(head)
 
     def skip_to(self, new_seq):
-        self.chain.wait_booked()
+        self.chain.wait_at_rest(self.host, self.other)  # a refill after the check would move the journal's end
         self.chain.tribctl("books", "check")
         with stopped_hq(self.chain):
             seq, head = self.end()
