@@ -50,6 +50,7 @@ class Table:
             print("  ".join(cell.ljust(w) for cell, w in zip(row, widths)).rstrip())
 
 
+@pytest.mark.without_refills("the cases compare the lots that the store holds, and the end of its journal")
 class Cases(unittest.TestCase):
     """One chain with one store."""
 
