@@ -393,7 +393,7 @@ static void sell_something(void)
 
 	must(lane, "/v1/cards", "{\"card_no\":\"6001\"}", &answer);
 	must(lane, "/v1/cards",
-	     "{\"card_no\":\"6002\",\"pin\":\"1234\",\"member\":{\"name\":\"Li\","
+	     "{\"card_no\":\"6002\",\"pin\":\"1739\",\"member\":{\"name\":\"Li\","
 	     "\"phone\":\"13800000001\",\"birthday\":\"1990-02-28\"}}",
 	     &answer);
 	must(lane, "/v1/top-ups",
