@@ -46,7 +46,8 @@ class Sales:
             self.number += 1
             card = f"F{self.number:06}"
             lane = at or self.home
-            account = self.done(lane, "/v1/cards", {"card_no": card})["account"]
+            owner = {"member": {"name": "Owner"}} if paid > 100000 else {}  # the limit without a member
+            account = self.done(lane, "/v1/cards", {"card_no": card, **owner})["account"]
             self.done(lane, "/v1/top-ups", {"order_no": f"T{card}", "card_no": card, "paid": paid,
                                             "tender": "cash"})
             cards.append((card, account))
