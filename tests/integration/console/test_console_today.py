@@ -34,6 +34,7 @@ class Today(ConsoleCase):
                 cls.till(store, "sales", order_no=f"S{k}", card_no=f"6{store}", amount=1850 * n + k)
         cls.till("0101", "refunds", order_no="R", of={"store": "0101", "order_no": "S0"}, amount=600)
         cls.chain.wait_booked()
+        cls.chain.wait_reported()
 
     @classmethod
     def name(cls, store, zh, en):

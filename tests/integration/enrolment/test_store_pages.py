@@ -32,7 +32,7 @@ class StorePages(unittest.TestCase):
             assert status == 201, answer
         chain.wait_booked()
         add_many_stores(chain)
-        wait_until(lambda: len(chain.sql("SELECT 1 FROM book.store_status WHERE state = 'online'")) == 2)
+        chain.wait_reported()
 
     def ask(self, path, **query):
         hq, began = self.chain.hq(), time.monotonic()

@@ -413,6 +413,13 @@ class Chain(cluster.Chain):
         """Wait until HQ has booked all that the stores have stored."""
         wait_until(self.is_booked, bound, "everything stored is booked, which")
 
+    def wait_reported(self):
+        """Wait until the books show each store as online. A host's first report reaches them with its relay's next
+        heartbeat, which can be 5 seconds after its first entries. Until then, pages show its sums as lower bounds."""
+        names = {host["store"] for host in self.stores()}
+        wait_until(lambda: names <= {row[0] for row in self.sql(
+            "SELECT store FROM book.store_status WHERE state = 'online'")}, what="each store has reported, which")
+
     def wait_at_rest(self, *hosts, with_reports=False, bound=180):
         """Wait until the chain is at rest: all links are up, all entries are booked, each host has applied its whole
         down log and runs the newest rules, no job is due at HQ, and an active trib-crm has followed the books. A
