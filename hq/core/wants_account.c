@@ -398,7 +398,10 @@ static bool breaks_order(struct wants *t, uint32_t i, const struct wants_account
 	return is_broken;
 }
 
-/* Recall t->order.skipped. These recalls are noted without an amount, so that no want relies on them. */
+/* Recall t->order.skipped. These recalls are noted without an amount, so that no want relies on them.
+ *
+ * A recall has half of the wait for its way down, and the answer the other half. An answer that came after the grant
+ * would leave in the pool what the usual store should spend first. */
 static void recall_skipped(struct wants *t, struct subject *s, const struct wants_account *a,
 			   struct wants_effects *out)
 {
@@ -415,7 +418,7 @@ static void recall_skipped(struct wants *t, struct subject *s, const struct want
 		    !may_ask(s, h->stream, false) || out->n + 4 > WANTS_MAX_EFFECTS ||
 		    !wants_may_recall(t, h->stream, h->is_reachable, out))
 			continue;
-		add_recall(t, s, h->stream, amount, wants_half_time_ms(w), out);
+		add_recall(t, s, h->stream, amount, (t->now_ms + wants_half_time_ms(w)) / 2, out);
 		note_recall(s, h->stream, 0);
 	}
 }

@@ -58,7 +58,7 @@ static void only_the_bonus_is_recalled_and_then_granted_first(void **state)
 	want(d, 150);
 	e = only(d, WANTS_DO_RECALL);
 	assert_int_equal(e->amount, 100);
-	assert_int_equal(e->ttl_ms, TTL_MS / 2);
+	assert_int_equal(e->ttl_ms, TTL_MS / 4);
 
 	d->account.n_holders = 0;
 	put_in_store(d, 3, slice_of(1, LOT_NEVER, 300, 0));
