@@ -507,6 +507,7 @@ struct agent {
 	uint64_t relayed_seq, booked_seq;
 	uint64_t heard_ms, heartbeat_ms; /* monotonic: last message, next heartbeat */
 	uint64_t steady_ms, steady_at_ms; /* HQ's steady clock, and when it showed that */
+	uint64_t steady_lag_ms; /* of the last heartbeat, if it was ignored for that; else 0 */
 
 	/* Only HQ's signature proves that the relay passes our entries on; its own acks do not. So
 	 * while entries wait for that signature, we add up how long the link is open. */

@@ -1,7 +1,10 @@
 /* Runs the link to the relay: greeting, acks, sending, heartbeats; called by agent.c. */
 #include <assert.h>
+#include <stdlib.h>
 
 #include "store-agent/core/agent_internal.h"
+
+#define STEADY_JITTER_MS 100 /* by so much the travel times of two heartbeats may differ */
 
 static const bool moves[4][4] = {
 	[AGENT_LINK_DOWN] = { [AGENT_LINK_GREETING] = true },
@@ -186,13 +189,24 @@ static bool judge_relayed(struct agent *a, const struct agent_claim *c, struct a
 	return true;
 }
 
-/* A relay that has no link to HQ yet does not know the clock, and then ours goes on. */
+/* A relay that has no link to HQ yet does not know the clock, and then ours goes on.
+ *
+ * After a stall of this host or its line, heartbeats lag by the time that they have waited. They would make the recalls
+ * that have waited with them seem new. So a lag counts only if the heartbeat before had the same one. */
 static void hear_steady(struct agent *a, const struct agent_event *ev)
 {
+	uint64_t ours_ms = agent_steady_ms(a, ev->now_ms), before_ms = a->steady_lag_ms;
+	bool is_same_clock = ev->kind == AGENT_EV_HEARD && ev->steady_ms >= a->steady_ms;
+
 	if (ev->steady_ms == 0)
+		return;
+	a->steady_lag_ms = is_same_clock && ours_ms > ev->steady_ms ? ours_ms - ev->steady_ms : 0;
+	if (a->steady_lag_ms > STEADY_JITTER_MS &&
+	    llabs((int64_t)(a->steady_lag_ms - before_ms)) > STEADY_JITTER_MS)
 		return;
 	a->steady_ms = ev->steady_ms;
 	a->steady_at_ms = ev->now_ms;
+	a->steady_lag_ms = 0;
 }
 
 uint64_t agent_steady_ms(const struct agent *a, uint64_t now_ms)

@@ -191,22 +191,32 @@ static void a_recall_gets_what_is_free(void **state)
 	assert_int_equal(grant_fixture_held(s), 3000);
 }
 
+#define STEADY_MS 500000000
+
+static void hear(struct store_fixture *s, uint64_t after_ms, uint64_t steady_ms)
+{
+	struct agent_event heard = { .kind = AGENT_EV_HEARD,
+				     .steady_ms = steady_ms,
+				     .heard_clock_ms = s->wall_ms };
+
+	s->now_ms += after_ms;
+	assert_int_equal(fixture_step(s, &heard), 0);
+}
+
 /* The store's clock is an hour ahead of HQ's, so that until_ms is long over. What counts is how
  * long ago HQ asked, by its steady clock. */
 static void a_recall_ends_after_its_time_whatever_the_clocks_show(void **state)
 {
 	struct store_fixture *s = *state;
-	struct agent_event heard = { .kind = AGENT_EV_HEARD, .steady_ms = 500000000 };
 	int64_t until_ms;
 	struct grant_fixture g;
 
 	fixture_go_online(s);
 	fixture_fill(s, CARD, 5000);
 	until_ms = s->wall_ms - 3600000;
-	heard.heard_clock_ms = s->wall_ms;
-	assert_int_equal(fixture_step(s, &heard), 0);
+	hear(s, 0, STEADY_MS);
 	grant_fixture_init(s, &g, 0, 0);
-	g.asked_ms = 500000000;
+	g.asked_ms = STEADY_MS;
 	g.ttl_ms = 1000;
 	s->now_ms += 1000;
 	assert_int_equal(recall(s, &g, 1, 2000, until_ms), TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
@@ -217,6 +227,41 @@ static void a_recall_ends_after_its_time_whatever_the_clocks_show(void **state)
 	assert_int_equal(recall(s, &g, 3, 2000, s->wall_ms + 3600000),
 			 TRIB__V1__ENTRY__BODY_RECALL_REFUSED);
 	assert_int_equal(grant_fixture_held(s), 3000);
+}
+
+static void heartbeats_that_have_waited_with_a_recall_do_not_prolong_it(void **state)
+{
+	struct store_fixture *s = *state;
+	struct grant_fixture g;
+
+	fixture_go_online(s);
+	fixture_fill(s, CARD, 5000);
+	grant_fixture_init(s, &g, 0, 0);
+	g.ttl_ms = 1000;
+	hear(s, 0, STEADY_MS);
+	hear(s, 13000, STEADY_MS + 5000);
+	hear(s, 0, STEADY_MS + 10000);
+	g.asked_ms = STEADY_MS + 9500;
+	assert_int_equal(recall(s, &g, 1, 2000, s->wall_ms + 3600000),
+			 TRIB__V1__ENTRY__BODY_RECALL_REFUSED);
+	hear(s, 4000, STEADY_MS + 15000); /* a second stall, before any heartbeat was on time */
+	g.asked_ms = STEADY_MS + 14500;
+	assert_int_equal(recall(s, &g, 2, 2000, s->wall_ms + 3600000),
+			 TRIB__V1__ENTRY__BODY_RECALL_REFUSED);
+}
+
+/* Otherwise the store would refuse each recall as too late. */
+static void the_store_follows_a_steady_clock_that_has_lost_time_or_begun_anew(void **state)
+{
+	struct store_fixture *s = *state;
+
+	fixture_go_online(s);
+	hear(s, 0, STEADY_MS);
+	hear(s, 5000, STEADY_MS + 2000);
+	hear(s, 5000, STEADY_MS + 7000);
+	assert_int_equal(agent_steady_ms(s->agent, s->now_ms), STEADY_MS + 7000);
+	hear(s, 1, 60000);
+	assert_int_equal(agent_steady_ms(s->agent, s->now_ms), 60000);
 }
 
 static void a_late_grant_goes_back(void **state)
@@ -292,6 +337,8 @@ int main(void)
 		TEST(what_passes_the_keep_rule_goes_back_when_it_is_booked),
 		TEST(a_recall_gets_what_is_free),
 		TEST(a_recall_ends_after_its_time_whatever_the_clocks_show),
+		TEST(heartbeats_that_have_waited_with_a_recall_do_not_prolong_it),
+		TEST(the_store_follows_a_steady_clock_that_has_lost_time_or_begun_anew),
 		TEST(a_late_grant_goes_back),
 		TEST(what_went_to_hq_is_not_forgotten_when_it_reports_before),
 		TEST(the_parts_of_a_refusal_add_up_to_its_total),
