@@ -9,8 +9,6 @@
 #include "common/io/sign.h"
 #include "relay/io/relayd.h"
 
-#define STEADY_APART_MS 1000
-
 void relayd_send_hello(struct relayd *d, uint64_t window_bytes)
 {
 	Trib__V1__HelloPayload h = TRIB__V1__HELLO_PAYLOAD__INIT;
@@ -78,7 +76,7 @@ void relayd_on_hq_down(void *ctx, enum link_end why)
 	(void)!relayd_step(d, &ev, NULL);
 	d->pruner.verified_ms = 0;
 	if (was_open)
-		relayd_send_clocks(d);
+		relayd_send_link_state(d);
 }
 
 void relayd_on_writable(void *ctx)
@@ -267,23 +265,16 @@ static void on_refuse(struct relayd *d, const Trib__V1__Refuse *m)
 	link_client_restart(d->hq, "refused");
 }
 
-/* Note HQ's clocks. If its steady clock has jumped, HQ was restarted, or this is its first message.
- * Our stores must get the new value before HQ's next recall reaches them. */
 static void hear_clock(struct relayd *d, int64_t clock_ms, const Trib__V1__Clocks *clocks)
 {
-	uint64_t steady_ms = clocks != NULL ? clocks->steady_ms : 0;
 	bool was_disputed = relayd_is_clock_disputed(d);
 	int64_t off_ms = 0;
-	Trib__V1__Clocks before;
 
-	relayd_clocks(d, &before);
 	d->hq_clock_ms = clock_ms;
 	d->hq_clock_at_ms = relayd_now_ms();
-	d->hq_steady_ms = steady_ms;
+	d->hq_steady_ms = clocks != NULL ? clocks->steady_ms : 0;
 	d->database_ms = clocks != NULL ? clocks->database_ms : 0;
 	watermark_keep(&d->watermark, clocks != NULL ? clocks->watermark : NULL);
-	if (steady_ms != 0 && llabs((int64_t)(steady_ms - before.steady_ms)) > STEADY_APART_MS)
-		relayd_send_clocks(d);
 	if (relayd_is_clock_disputed(d) == was_disputed)
 		return;
 	(void)relayd_clock_off(d, &off_ms);
@@ -315,7 +306,7 @@ void relayd_on_hq_message(void *ctx, const uint8_t *data, size_t len)
 			(struct relay_credit){ .total = e->welcome->window_bytes,
 					       .reports_received = e->welcome->reports_received };
 		(void)!relayd_step(d, &ev, NULL);
-		relayd_send_clocks(d);
+		relayd_send_link_state(d); /* before HQ's next recall reaches the stores */
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ROSTER:
 		on_roster(d, e->roster);

@@ -246,7 +246,8 @@ static void add_health(struct relayd *d, size_t *at, Trib__V1__Heartbeat *h)
 
 /* Send a heartbeat. To HQ it carries the health of each store that reported since the last one, in
  * as many messages as needed. */
-static void send_heartbeat(struct relayd *d, const struct relay_effect *fx, const struct peer *p)
+static void send_heartbeat(struct relayd *d, const struct relay_effect *fx, const struct peer *p,
+			   bool is_clock_new)
 {
 	Trib__V1__Envelope e;
 	Trib__V1__Heartbeat h = TRIB__V1__HEARTBEAT__INIT;
@@ -263,6 +264,7 @@ static void send_heartbeat(struct relayd *d, const struct relay_effect *fx, cons
 	h.clock_ms = relayd_wall_ms();
 	h.has_is_clock_disputed = h.is_clock_disputed = relayd_is_clock_disputed(d);
 	h.clocks = fx->to == RELAY_TO_HQ ? NULL : &clocks;
+	h.has_is_clock_new = h.is_clock_new = is_clock_new;
 	h.has_is_hq_linked = fx->to != RELAY_TO_HQ;
 	h.is_hq_linked = relay_hq(d->core) == RELAY_HQ_OPEN;
 	h.upgrade = fx->to == RELAY_TO_HQ ? &upgrade : NULL;
@@ -280,7 +282,7 @@ static void send_heartbeat(struct relayd *d, const struct relay_effect *fx, cons
 	} while (fx->to == RELAY_TO_HQ && at < d->peers.n);
 }
 
-void relayd_send_clocks(struct relayd *d)
+void relayd_send_link_state(struct relayd *d)
 {
 	const struct relay_effect fx = { .kind = RELAY_DO_HEARTBEAT, .to = RELAY_TO_STORE };
 	struct relay_store_view v;
@@ -290,7 +292,7 @@ void relayd_send_clocks(struct relayd *d)
 
 		if (relay_find(d->core, p->node, p->incarnation, &v) == 0 &&
 		    v.link == RELAY_STORE_ONLINE)
-			send_heartbeat(d, &fx, p);
+			send_heartbeat(d, &fx, p, relay_hq(d->core) == RELAY_HQ_OPEN);
 	}
 }
 
@@ -375,7 +377,7 @@ bool relayd_run_effect(struct relayd *d, const struct relay_effect *fx,
 		send_refuse(d, fx, p);
 		break;
 	case RELAY_DO_HEARTBEAT:
-		send_heartbeat(d, fx, p);
+		send_heartbeat(d, fx, p, false);
 		break;
 	case RELAY_DO_HELLO:
 		relayd_send_hello(d, fx->total);

@@ -145,8 +145,8 @@ void relayd_pass_batch(struct relayd *d, const struct peer *p, const Trib__V1__B
 bool relayd_run_effect(struct relayd *d, const struct relay_effect *fx,
 		       struct relay_event *ret_answer);
 
-/* Send a heartbeat to each connected store now, because the clocks or the link to HQ have changed. */
-void relayd_send_clocks(struct relayd *d);
+/* Send a heartbeat to each connected store now, because the link to HQ has opened or ended. */
+void relayd_send_link_state(struct relayd *d);
 void relayd_send_hello(struct relayd *d, uint64_t window_bytes);
 
 /* Stored Signed bytes as a message in the scratch arena; NULL where there are none. */

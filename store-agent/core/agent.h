@@ -160,6 +160,7 @@ struct agent_event {
 	int64_t wall_ms;
 	/* `WELCOME`, `HEARD`: HQ's steady clock; 0: the relay does not know it */
 	uint64_t steady_ms;
+	bool is_steady_new; /* `HEARD`: HQ may have started that clock anew */
 	enum agent_clock_check clock_check; /* `WELCOME`, `HEARD`: of the relay's wall clock */
 	union {
 		const struct agent_command *command;

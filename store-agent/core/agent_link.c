@@ -196,7 +196,7 @@ static bool judge_relayed(struct agent *a, const struct agent_claim *c, struct a
 static void hear_steady(struct agent *a, const struct agent_event *ev)
 {
 	uint64_t ours_ms = agent_steady_ms(a, ev->now_ms), before_ms = a->steady_lag_ms;
-	bool is_same_clock = ev->kind == AGENT_EV_HEARD && ev->steady_ms >= a->steady_ms;
+	bool is_same_clock = ev->kind == AGENT_EV_HEARD && !ev->is_steady_new;
 
 	if (ev->steady_ms == 0)
 		return;

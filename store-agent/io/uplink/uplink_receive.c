@@ -317,6 +317,7 @@ static void on_heartbeat(struct store *s, const Trib__V1__Heartbeat *b)
 	ev.heard_clock_ms = b->clock_ms;
 	ev.clock_check = take_clocks(s, b->clock_ms, b->is_clock_disputed, b->clocks);
 	ev.steady_ms = b->clocks != NULL ? b->clocks->steady_ms : 0;
+	ev.is_steady_new = b->is_clock_new;
 	(void)store_step(s, &ev);
 	forget_overruled_time(s);
 }

@@ -254,14 +254,18 @@ static void heartbeats_that_have_waited_with_a_recall_do_not_prolong_it(void **s
 static void the_store_follows_a_steady_clock_that_has_lost_time_or_begun_anew(void **state)
 {
 	struct store_fixture *s = *state;
+	struct agent_event anew = { .kind = AGENT_EV_HEARD,
+				    .steady_ms = STEADY_MS + 6500,
+				    .is_steady_new = true };
 
 	fixture_go_online(s);
 	hear(s, 0, STEADY_MS);
 	hear(s, 5000, STEADY_MS + 2000);
 	hear(s, 5000, STEADY_MS + 7000);
 	assert_int_equal(agent_steady_ms(s->agent, s->now_ms), STEADY_MS + 7000);
-	hear(s, 1, 60000);
-	assert_int_equal(agent_steady_ms(s->agent, s->now_ms), 60000);
+	anew.heard_clock_ms = s->wall_ms;
+	assert_int_equal(fixture_step(s, &anew), 0);
+	assert_int_equal(agent_steady_ms(s->agent, s->now_ms), STEADY_MS + 6500);
 }
 
 static void a_late_grant_goes_back(void **state)
