@@ -25,18 +25,23 @@ class OneMachine(ClockChain):
 class Jump(unittest.TestCase):
     def setUp(self):
         self.chain = self.enterContext(OneMachine(stores=1))
+        self.chain.add_online()
         self.crm = self.chain.add_crm(private_webhooks="yes")
         wait_until(lambda: self.chain.sql("SELECT 1 FROM crm.follower WHERE state = 'following'"))
 
-    def has_jumped(self):
+    def findings(self, prefix):
         hq = self.chain.hq()
         findings = http(hq["url"] + "/v1/doctor", token=hq["token"], timeout=60)[2]["findings"]
-        return "crm_clock_jumped" in [f["code"] for f in findings]
+        return [f["code"] for f in findings if f["code"].startswith(prefix)]
+
+    def has_jumped(self):
+        return self.findings("crm_clock_jumped")
 
     def test_nothing_is_sent_or_lost_until_the_clock_is_back_or_the_relays_agree(self):
         receiver = self.enterContext(Receiver(503))
         self.chain.tribctl("webhook", "add", "erp", receiver.url, "--types", "entry.top_up")
-        self.chain.open_cards()
+        for verb, body in (("cards", {}), ("top-ups", {"order_no": "T", "paid": 5000, "tender": "cash"})):
+            self.assertEqual(self.chain.till("0101", "POST", f"/v1/{verb}", {"card_no": "6001", **body})[0], 201)
         self.chain.sql("INSERT INTO crm.outbox (key, class, deadline, account, template, channels)"
                        " VALUES ('a', 'required', now() + interval '3 days', gen_random_uuid(), 'none', '{sms}')")
         wait_until(lambda: self.chain.tribctl("webhook", "list")[0]["last_error"])
@@ -52,6 +57,7 @@ class Jump(unittest.TestCase):
         self.assertEqual(self.chain.sql("SELECT class FROM crm.outbox WHERE ended_at IS NULL ORDER BY 1"),
                          [["required"], ["webhook"]])
         self.assertEqual(len(receiver.requests), n_requests)
+        self.assertEqual(wait_until(lambda: self.findings("crm_online")), ["crm_online_ok"])
 
         receiver.mode = 200
         self.chain.set_clock("postgres", 0)
