@@ -38,7 +38,7 @@ class DatedChain(ClockChain, BackedUpChain):
 
     def set_time(self, day, clock="12:00"):
         then = datetime.datetime.fromisoformat(f"{day}T{clock}").replace(tzinfo=CHINA)
-        offset = int(then.timestamp() - time.time())
+        offset = int(then.timestamp() - time.time()) + 1  # never before that time, which may begin an hour
         for name in ("chain", "postgres"):
             self.set_clock(name, offset)
 

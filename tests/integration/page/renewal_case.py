@@ -82,7 +82,7 @@ class RenewalCase(PaymentCase):
     def set_clocks(cls, then):
         RenewalCase.now = cls.now = then
         cls.chain.set_time(then.date(), then.strftime("%T"))
-        cls.gateways.ahead_s = int(then.timestamp() - time.time())
+        cls.gateways.ahead_s = int(then.timestamp() - time.time()) + 1
 
     def wait_trusted(self):
         wait_until(lambda: self.watch_crm() or self.chain.sql(
