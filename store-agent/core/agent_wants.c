@@ -121,6 +121,8 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 		    const struct agent_loaded *l, const struct till_context *t, enum code code,
 		    const struct till_facts *facts, struct agent_want *ret)
 {
+	bool lacks_down_log; /* N7 */
+
 	if (code == CODE_UNKNOWN_CARD || code == CODE_UNKNOWN_ACCOUNT)
 		return !l->has_account && want_unknown(a, c, l, t, ret);
 	if (code == CODE_PIN_UNAVAILABLE) {
@@ -154,9 +156,9 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 	if (!l->has_account || facts->need.amount < 0 ||
 	    (facts->need.amount == 0 && facts->need.lot == 0))
 		return false;
-	ret->lacks_down_log = c->verb == AGENT_VERB_REFUND && code == CODE_INSUFFICIENT_HERE &&
-			      l->account->facts_down_seq > a->down.accepted.seq;
-	if (facts->need.amount == 0 && !ret->lacks_down_log &&
+	lacks_down_log = c->verb == AGENT_VERB_REFUND && code == CODE_INSUFFICIENT_HERE &&
+			 l->account->facts_down_seq > a->down.accepted.seq;
+	if (facts->need.amount == 0 && !lacks_down_log &&
 	    agent_want_find((struct agent *)(uintptr_t)a, c) != NULL)
 		return false;
 	ret->need = facts->need;
@@ -415,7 +417,7 @@ static enum agent_want_state state_after_verdict(const struct agent_want *w)
 static bool needs_down_log(const struct agent_want *w) /* N7 */
 {
 	if (w->verdict == AGENT_VERDICT_ANSWERED)
-		return w->lacks_down_log;
+		return !w->is_opening && !w->is_card_ask;
 	return w->verdict == AGENT_VERDICT_SHORT && w->need.lot != 0 && !w->need.is_part;
 }
 

@@ -25,9 +25,10 @@
  *   N6  Wants before openings (IC10) use at most half of the rate that a relay forwards (R8), and
  *       wants of totals a quarter. Otherwise a program that opens or reads cards in bulk would make
  *       the relay drop the wants of sales.
- *   N7  A verdict can overtake a grant. So a want of a whole lot ends as SHORT only when the store has
- *       the down log as far as HQ had written it. A refund's quote only looks the lot up. If it would
- *       be refused because its facts are ahead of that log, it asks again, and waits likewise.
+ *   N7  A verdict can overtake a grant, which its facts count as the store's. So a look-up ends only
+ *       when the store has the down log as far as HQ had written it; until then the balance would lack
+ *       that grant. The same holds for the verdict SHORT of a whole lot. A refund that would be refused
+ *       because newer facts are ahead of that log asks again.
  *   N8  A refill can cross a want of value. HQ cannot meet that want from what it has sent already, so
  *       the order is judged again, and asks only for what it still lacks. */
 #ifndef TRIB_AGENT_WANTS_H
@@ -95,7 +96,6 @@ struct agent_want {
 	unsigned rounds; /* wants of this order so far */
 	enum agent_verdict verdict; /* in OVER, and in MET after a look-up */
 	bool has_only_facts; /* HQ has answered it without a grant, and without a refusal */
-	bool lacks_down_log; /* the refund cannot be decided while its facts are ahead of it (N7) */
 	uint64_t awaited_down_seq; /* in ASKED, after the verdict (N7); else 0 */
 	bool is_crossed; /* by a refill (N8) */
 	uint64_t crossed_id; /* of the order's earlier want that was, and that HQ may still meet; or 0 */

@@ -222,19 +222,45 @@ static void a_quote_counts_on_what_is_elsewhere_while_online(void **state)
 	assert_int_equal(a->code, CODE_OK);
 }
 
+static void put_facts_at(struct store_fixture *s, uint64_t down_seq)
+{
+	struct grant_fixture g;
+	bool is_known;
+
+	grant_fixture_init(s, &g, 0, 0);
+	g.facts.down_seq = down_seq;
+	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
+}
+
 /* HQ ends the last want without a grant. It has written the down log up to `down_seq`. */
 static void end_want_at(struct store_fixture *s, uint64_t down_seq)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WANT_ENDED,
 				  .ended = { .id = s->want.id, .down_seq = down_seq } };
-	struct grant_fixture g;
-	bool is_known;
 
 	ev.ended.verdict = s->want.need.amount > 0 ? AGENT_VERDICT_SHORT : AGENT_VERDICT_ANSWERED;
-	grant_fixture_init(s, &g, 0, 0);
-	g.facts.down_seq = down_seq;
-	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
+	put_facts_at(s, down_seq);
 	assert_int_equal(fixture_step(s, &ev), 0);
+}
+
+static void a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_event written = { .kind = AGENT_EV_DOWN_WRITTEN };
+	struct agent_command c = fixture_sale(s, NULL, CARD, 0);
+	struct fixture_answer *a;
+
+	fixture_fill(s, CARD, 5000);
+	fixture_go_online(s);
+	c.verb = AGENT_VERB_LOOK_UP;
+	c.wants_totals = true;
+	a = fixture_take(s, &c);
+	end_want_at(s, 1);
+	assert_false(a->is_decided);
+	s->agent->down.accepted.seq = 1;
+	assert_int_equal(fixture_step(s, &written), 0);
+	fixture_commit(s);
+	assert_int_equal(a->outcome, AGENT_OUTCOME_FOUND);
 }
 
 /* Refund a top-up of which 1000 are not here. HQ grants nothing, but has written one more down message. */
@@ -276,10 +302,13 @@ static void a_quote_of_that_refund_waits_too(void **state)
 	struct agent_command c;
 	struct fixture_answer *a = refund_ahead_of_the_log(s, &c, true);
 
-	end_want_at(s, 2);
-	assert_false(a->is_decided);
+	put_facts_at(s, 2); /* of another order's verdict */
+	s->agent->down.accepted.seq = 1;
+	assert_int_equal(fixture_step(s, &written), 0);
 	assert_int_equal(s->n_wants, 2);
 	assert_int_equal(s->want.need.amount, 0);
+	end_want_at(s, 2);
+	assert_false(a->is_decided);
 	s->agent->down.accepted.seq = 2;
 	assert_int_equal(fixture_step(s, &written), 0);
 	fixture_commit(s);
@@ -521,6 +550,7 @@ int main(void)
 		TEST(a_top_up_above_the_limit_is_refused_by_what_hq_reports_now),
 		TEST(look_ups_beyond_their_rate_are_answered_without_hq),
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
+		TEST(a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken),
 		TEST(a_grant_that_crosses_another_does_not_count_its_value_twice),
 	};
 
