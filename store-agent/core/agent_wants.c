@@ -506,11 +506,18 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		       strnlen(ev->ended.holder, sizeof(w->holder) - 1));
 	w->holder_amount = ev->ended.holder_amount;
 	w->holder_since_ms = ev->ended.holder_since_ms;
+	w->answer_due_ms = a->now_ms + a->wants.wait_ms / 3;
 	if (needs_down_log(w) && ev->ended.down_seq > a->down.accepted.seq)
 		w->awaited_down_seq = ev->ended.down_seq;
 	else
 		judge(a, w, state_after_verdict(w));
 	report_due(a, out);
+}
+
+/* When a want in ASKED ends at the latest. A look-up that HQ has answered leaves its order the time to ask for more. */
+static uint64_t due_ms(const struct agent_want *w)
+{
+	return w->has_only_facts && w->answer_due_ms < w->until_ms ? w->answer_due_ms : w->until_ms;
 }
 
 void agent_wants_tick(struct agent *a, bool is_all, struct agent_effects *out)
@@ -519,10 +526,11 @@ void agent_wants_tick(struct agent *a, bool is_all, struct agent_effects *out)
 	for (size_t i = 0; i < AGENT_MAX_WANTS && a->wants.n > 0; i++) {
 		struct agent_want *w = &a->wants.list[i];
 
-		if (w->state == AGENT_WANT_ASKED && (is_all || a->now_ms >= w->until_ms)) {
+		if (w->state != AGENT_WANT_ASKED || (!is_all && a->now_ms < due_ms(w)))
+			continue;
+		if (!w->has_only_facts)
 			w->verdict = AGENT_VERDICT_UNREACHED;
-			judge(a, w, AGENT_WANT_OVER);
-		}
+		judge(a, w, w->has_only_facts && !is_all ? AGENT_WANT_MET : AGENT_WANT_OVER);
 	}
 	report_due(a, out);
 }
@@ -534,8 +542,8 @@ uint64_t agent_wants_deadline_ms(const struct agent *a)
 	for (size_t i = 0; i < AGENT_MAX_WANTS && a->wants.n > 0; i++) {
 		const struct agent_want *w = &a->wants.list[i];
 
-		if (w->state == AGENT_WANT_ASKED && w->until_ms < at)
-			at = w->until_ms;
+		if (w->state == AGENT_WANT_ASKED && due_ms(w) < at)
+			at = due_ms(w);
 	}
 	return at;
 }

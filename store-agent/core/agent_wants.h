@@ -27,8 +27,9 @@
  *       the relay drop the wants of sales.
  *   N7  A verdict can overtake a grant, which its facts count as the store's. So a look-up ends only
  *       when the store has the down log as far as HQ had written it; until then the balance would lack
- *       that grant. The same holds for the verdict SHORT of a whole lot. A refund that would be refused
- *       because newer facts are ahead of that log asks again.
+ *       that grant. After a third of wait_ms, HQ's answer counts as it is. The verdict SHORT of a whole
+ *       lot never counts without that log. A refund that would be refused because its facts are ahead
+ *       of the log asks again.
  *   N8  A refill can cross a want of value. HQ cannot meet that want from what it has sent already, so
  *       the order is judged again, and asks only for what it still lacks. */
 #ifndef TRIB_AGENT_WANTS_H
@@ -97,6 +98,7 @@ struct agent_want {
 	enum agent_verdict verdict; /* in OVER, and in MET after a look-up */
 	bool has_only_facts; /* HQ has answered it without a grant, and without a refusal */
 	uint64_t awaited_down_seq; /* in ASKED, after the verdict (N7); else 0 */
+	uint64_t answer_due_ms; /* with `has_only_facts`: when that wait ends */
 	bool is_crossed; /* by a refill (N8) */
 	uint64_t crossed_id; /* of the order's earlier want that was, and that HQ may still meet; or 0 */
 	bool is_total_known; /* HQ reported the account's total, and all holders are online */

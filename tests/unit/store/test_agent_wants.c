@@ -5,6 +5,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/holdings.h"
+#include "store-agent/core/agent_internal.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit/store/grant_fixture.h"
 
@@ -259,6 +260,28 @@ static void a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken(void *
 	assert_false(a->is_decided);
 	s->agent->down.accepted.seq = 1;
 	assert_int_equal(fixture_step(s, &written), 0);
+	fixture_commit(s);
+	assert_int_equal(a->outcome, AGENT_OUTCOME_FOUND);
+}
+
+static void hqs_answer_counts_if_that_down_log_is_late(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_event tick = { .kind = AGENT_EV_TICK };
+	struct agent_command c = fixture_sale(s, NULL, CARD, 0);
+	const struct agent_want *w = &s->agent->wants.list[0];
+	struct fixture_answer *a;
+
+	fixture_fill(s, CARD, 5000);
+	fixture_go_online(s);
+	c.verb = AGENT_VERB_LOOK_UP;
+	c.wants_totals = true;
+	a = fixture_take(s, &c);
+	end_want_at(s, 1);
+	s->now_ms += s->agent->wants.wait_ms / 3;
+	assert_int_equal(agent_wants_deadline_ms(s->agent), s->now_ms);
+	assert_int_equal(fixture_step(s, &tick), 0);
+	assert_int_equal(w->verdict, AGENT_VERDICT_ANSWERED);
 	fixture_commit(s);
 	assert_int_equal(a->outcome, AGENT_OUTCOME_FOUND);
 }
@@ -551,6 +574,7 @@ int main(void)
 		TEST(look_ups_beyond_their_rate_are_answered_without_hq),
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
 		TEST(a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken),
+		TEST(hqs_answer_counts_if_that_down_log_is_late),
 		TEST(a_grant_that_crosses_another_does_not_count_its_value_twice),
 	};
 
