@@ -22,6 +22,7 @@ from store_payment_case import PIN, WALLETS, StorePaymentCase
 PAYMENTS = int(os.environ.get("TRIB_STORE_PAYMENTS", 60))
 CASHIERS = min(48, 6 + PAYMENTS // 100)
 BOUND_S = 300
+PAYMENTS_PER_ORDER = 64  # as in store-agent/core/payment.h
 BEHAVIOURS = {"instant": 12, "confirm": 2, "late": 1, "declined": 1, "poor": 1, "expired": 1, "lost": 1, "error": 1,
               "dropped": 1}
 ENDS = {"sell": 10, "refund": 2, "cancel_sold": 1, "void": 2, "cancel": 1, "forget": 1, "impatient": 2, "manager": 1}
@@ -99,8 +100,12 @@ class Cashier:
                                    "tenders": [{"type": tender, "amount": order["amount"], **ref}], **more}, refusals)
 
     def collect(self, order, end):
-        """Scan codes until one has paid, or the cashier does not wait for its result. Returns that payment."""
-        while True:
+        """Scan codes until one has paid, or the cashier does not wait for its result. Returns that payment. While
+        trib-crm is down, each scan fails at once, so an order may reach its limit. A new one then begins."""
+        for n_failed in itertools.count():
+            if n_failed > 0 and n_failed % PAYMENTS_PER_ORDER == 0:
+                self.test.served.append((self.host["store"], order["order_no"]))
+                order["order_no"] = self.test.order_no()
             behaviour = self.pick(BEHAVIOURS)
             payment = self.scan(order, behaviour)
             shows_paid = behaviour != "late" and self.test.kept(payment) > 0 and payment["state"] == "pending"
