@@ -72,6 +72,7 @@ common_core_sources = files(
   'till/sale.c',
   'till/sale_body.c',
   'till/sale_price.c',
+  'till/savings.c',
   'till/scale_label.c',
   'till/sold_names.c',
   'till/store_payment.c',

@@ -46,14 +46,15 @@ static json_t *sold_json(const Trib__V1__MembershipFact *m, const Trib__V1__Rule
 	char txn[TXN_TEXT_BYTES];
 
 	txn_format(m->store, m->incarnation, m->seq, txn);
-	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:o*, s:o*}", "membership",
-			 m->membership->plan, "name",
+	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:o*, s:o*, s:o*}",
+			 "membership", m->membership->plan, "name",
 			 is_imported ? tier_name : name_of(rules, m->membership->plan), "tier",
 			 m->membership->tier, "tier_name", tier_name,
 			 is_imported ? "import_txn" : "txn", txn, "first_day",
 			 day_json(membership_first_day(m)), "last_day", day_json(m->ends), "refund",
 			 (json_int_t)refund, "points_clawed_back",
-			 (json_int_t)membership_points_back(m, refund), "paused_until",
+			 (json_int_t)membership_points_back(m, refund), "saved",
+			 m->saved > 0 ? json_integer(m->saved) : NULL, "paused_until",
 			 is_paused ? day_json(back - 1) : NULL, "transferred",
 			 m->transfer_no != 0 ? json_true() : NULL);
 }

@@ -45,19 +45,17 @@ bool draft_is_entry_of(const Trib__V1__Entry *e, const struct account *acc)
 	       memcmp(e->account.data, acc->id, ACCOUNT_ID_BYTES) == 0;
 }
 
-/* HQ ends a paused tier too, but the store may be offline when the pause begins (EN10). */
 static int copy_paid_tiers(const struct account *acc, int32_t day, struct arena *a,
 			   struct draft_customer *c)
 {
-	const struct tier_list *l = &acc->paid_tiers;
+	struct tier_list held;
 
-	c->paid_tiers = arena_alloc(a, l->n * sizeof(*c->paid_tiers));
+	memberships_filter_tiers(acc->memberships, &acc->paid_tiers, day, &held);
+	c->paid_tiers = arena_alloc(a, acc->paid_tiers.n * sizeof(*c->paid_tiers));
 	if (c->paid_tiers == NULL)
 		return ERR_FULL;
-	for (size_t i = 0; i < l->n; i++) {
-		if (memberships_paused_until(acc->memberships, l->names[i], day) >= day)
-			continue;
-		c->paid_tiers[c->n_paid_tiers] = arena_strdup(a, l->names[i]);
+	for (size_t i = 0; i < held.n; i++) {
+		c->paid_tiers[c->n_paid_tiers] = arena_strdup(a, held.names[i]);
 		if (c->paid_tiers[c->n_paid_tiers++] == NULL)
 			return ERR_FULL;
 	}

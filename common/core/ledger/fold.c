@@ -320,12 +320,35 @@ const struct entry_kind kind_granted = { .moves_value = true, .fold = fold_moved
 
 const struct entry_kind kind_period_closed = { 0 };
 
+/* Only a purchase adds savings, only a refund takes them back, and a reversal adds them again (EN31). */
+static bool are_savings_valid(const Trib__V1__Entry *e)
+{
+	bool is_refund = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ||
+			 e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
+	bool adds = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+		    e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ||
+		    e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
+
+	if (!e->has_account || (!is_refund && !adds) || e->n_savings > ENTRY_MAX_EFFECTS)
+		return false;
+	for (size_t i = 0; i < e->n_savings; i++) {
+		const Trib__V1__Saving *x = e->savings[i];
+
+		if (x->node < 1 || x->node > NODE_MAX || x->incarnation > INCARNATION_MAX ||
+		    x->seq > LOT_SEQ_MAX || !is_delta(x->amount) || (x->amount < 0) != is_refund)
+			return false;
+	}
+	return true;
+}
+
 static int fold_kind(struct folding *f)
 {
 	const struct entry_kind *k = kind_of(f->e);
 	bool is_moving = f->e->n_effects > 0 || f->e->points_owed != 0;
 	int r = 0;
 
+	if (f->e->n_savings > 0 && !are_savings_valid(f->e))
+		return fold_refuse(f, "the savings are out of bounds");
 	if (k == NULL) {
 		f->why = "an entry of an unknown kind moves value";
 		return is_moving ? ERR_VERSION : 0;

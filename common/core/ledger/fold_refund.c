@@ -16,7 +16,7 @@ static int check_receipt(struct folding *f, const Trib__V1__Refund *b)
 	const Trib__V1__Entry *e = f->e;
 	bool is_own = !b->has_of_node || b->of_node == e->node;
 
-	if (!money_is_amount(b->amount, b->returned != NULL ? 0 : 1) ||
+	if (!money_is_amount(b->amount, b->returned != NULL || b->has_days_used ? 0 : 1) ||
 	    !money_is_amount(b->rest, 0) || b->amount + b->rest > AMOUNT_MAX)
 		return fold_refuse(f, "the refund's amount or rest is out of bounds");
 	if (b->of_seq < 1 || b->of_incarnation > INCARNATION_MAX ||
@@ -28,6 +28,8 @@ static int check_receipt(struct folding *f, const Trib__V1__Refund *b)
 		return fold_refuse(f, "the points clawed back are out of bounds");
 	if (b->days_used < 0)
 		return fold_refuse(f, "the days used are out of bounds");
+	if (!money_is_amount(b->saved, 0))
+		return fold_refuse(f, "the savings are out of bounds");
 	if (!e->has_account &&
 	    (!is_own || b->n_back > 0 || b->n_credited > 0 || b->points_clawed_back != 0 ||
 	     b->points_returned != 0 || b->is_of_membership))

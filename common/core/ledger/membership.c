@@ -107,11 +107,18 @@ bool membership_next_paid_days(const Trib__V1__MembershipFact *m, int32_t day,
 	return true;
 }
 
-int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day)
+/* A period that has ended earns nothing more, so goods that come back later can still raise its refund. */
+int64_t membership_price_left(const Trib__V1__MembershipFact *m, int32_t day)
 {
-	int64_t earned = mul_div_down(m->paid, membership_days_used(m, day), days_sold(m));
+	int32_t until = m->has_days_used ? (int32_t)least(day, most(m->ends, m->ended_on)) : day;
+	int64_t earned = mul_div_down(m->paid, membership_days_used(m, until), days_sold(m));
 
 	return m->has_given_on ? 0 : most(m->paid - earned - m->refunded, 0);
+}
+
+int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return least(membership_price_left(m, day), most(m->paid - m->saved - m->refunded, 0));
 }
 
 int64_t membership_points_back(const Trib__V1__MembershipFact *m, int64_t amount)
@@ -176,14 +183,16 @@ static bool is_before(const Trib__V1__MembershipFact *x, const Trib__V1__Members
  * refund leaves the days that are over, or the next period would pay for them. */
 static int64_t days_kept(const Trib__V1__MembershipFact *m)
 {
-	int64_t days = days_sold(m);
+	int64_t days = days_sold(m), begun;
 
 	if (!m->has_days_used)
 		return is_cancelled(m) ? 0 : days;
 	if (m->refunded >= m->paid)
 		return least(m->days_used, membership_days_used(m, m->ended_on - 1));
-	return most(least(m->days_used, membership_days_used(m, m->ended_on)),
-		    days - mul_div_down(days, m->refunded, m->paid));
+	begun = least(m->days_used, membership_days_used(m, m->ended_on));
+	if (m->refunded + m->saved_at_refund >= m->paid)
+		return begun;
+	return most(begun, days - mul_div_down(days, m->refunded, m->paid));
 }
 
 /* The last day that no later period of the tier can have because of m. If a refund or a transfer has
@@ -232,7 +241,8 @@ static void enqueue(Trib__V1__MembershipFact *m, int32_t day)
 	m->ends = until_given(m, nth_day(m, days));
 }
 
-void memberships_queue(Trib__V1__MembershipFacts *f)
+/* A refunded period keeps the day of its refund here, because that day is paid. */
+static void enqueue_all(Trib__V1__MembershipFacts *f)
 {
 	for (size_t i = 1; i < f->n_sold; i++) {
 		Trib__V1__MembershipFact *m = f->sold[i];
@@ -248,6 +258,34 @@ void memberships_queue(Trib__V1__MembershipFacts *f)
 	}
 }
 
+/* Whether the member had a later period of the tier at the end of the day on which f->sold[i] was refunded. */
+static bool is_followed(const Trib__V1__MembershipFacts *f, size_t i)
+{
+	const Trib__V1__MembershipFact *m = f->sold[i];
+
+	while (++i < f->n_sold && f->sold[i]->sold_on <= m->ended_on) {
+		const Trib__V1__MembershipFact *next = f->sold[i];
+
+		if (is_of_tier(next, m->membership->tier) && !is_cancelled(next) &&
+		    !(next->has_days_used && next->ended_on <= m->ended_on))
+			return true;
+	}
+	return false;
+}
+
+/* A cancellation ends the benefits at once. If a later period follows, the member has them anyway, and it must
+ * not pay for that day again. */
+void memberships_queue(Trib__V1__MembershipFacts *f)
+{
+	enqueue_all(f);
+	for (size_t i = 0; i < f->n_sold; i++) {
+		Trib__V1__MembershipFact *m = f->sold[i];
+
+		if (m->has_days_used && m->ends == m->ended_on && !is_followed(f, i))
+			m->ends = nth_day(m, days_begun(m, (int64_t)m->ended_on - 1));
+	}
+}
+
 /* Whether a merge on `day` finds no day left to move. A refund of that day may have come before it. */
 static bool has_ended_by(const Trib__V1__MembershipFact *m, int32_t day)
 {
@@ -258,7 +296,7 @@ static bool has_ended_by(const Trib__V1__MembershipFact *m, int32_t day)
 
 void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day)
 {
-	memberships_queue(f);
+	enqueue_all(f);
 	for (size_t i = 0; i < f->n_sold; i++) {
 		Trib__V1__MembershipFact *m = f->sold[i];
 
@@ -345,8 +383,18 @@ int memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e, con
 		m->has_days_used = !is_undo;
 		m->days_used = r->days_used;
 		m->ended_on = e->business_day;
+		m->saved_at_refund = is_undo ? 0 : r->saved;
 	}
 	return 0;
+}
+
+void memberships_add_saved(const Trib__V1__MembershipFacts *f, int32_t node, uint32_t incarnation,
+			   uint64_t seq, int64_t amount)
+{
+	Trib__V1__MembershipFact *m = find(f, node, incarnation, seq);
+
+	if (m != NULL)
+		m->saved = least(most(m->saved + amount, 0), AMOUNT_MAX);
 }
 
 Trib__V1__MembershipFact memberships_find(const Trib__V1__MembershipFacts *f,
@@ -355,8 +403,9 @@ Trib__V1__MembershipFact memberships_find(const Trib__V1__MembershipFacts *f,
 	const Trib__V1__MembershipFact *queued = find(f, sale->node, sale->incarnation, sale->seq);
 	Trib__V1__MembershipFact m = queued != NULL ? *queued : fact_of_sale(sale);
 
+	m.has_days_used &= refunded > 0 ||
+			   m.refunded == 0; /* the receipt may be newer than the facts */
 	m.refunded = refunded;
-	m.has_days_used &= refunded > 0; /* the receipt may be newer than the facts */
 	return m;
 }
 
@@ -423,13 +472,51 @@ int32_t memberships_paused_until(const Trib__V1__MembershipFacts *f, const char 
 	return until;
 }
 
+static bool is_refunded_on(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return is_cancelled(m) || (m->has_days_used && (m->ends <= m->ended_on || m->ends < day));
+}
+
+/* A period that begins tomorrow counts too. It may follow one that was refunded today, and another store may be
+ * in tomorrow already. */
+const Trib__V1__MembershipFact *memberships_in_use(const Trib__V1__MembershipFacts *f,
+						   const char *tier, int32_t day)
+{
+	const Trib__V1__MembershipFact *refunded = NULL;
+
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
+		const Trib__V1__MembershipFact *m = f->sold[i];
+
+		if (!is_of_tier(m, tier) || m->begins - 1 > day)
+			continue;
+		if (!is_refunded_on(m, day) && membership_has_days(m) && m->ends >= day)
+			return m;
+		if (is_refunded_on(m, day) && nth_day(m, days_extended(m)) >= day)
+			refunded = m;
+	}
+	return refunded;
+}
+
+void memberships_filter_tiers(const Trib__V1__MembershipFacts *f, const struct tier_list *paid,
+			      int32_t day, struct tier_list *ret)
+{
+	ret->n = 0;
+	for (size_t i = 0; i < paid->n; i++) {
+		const Trib__V1__MembershipFact *m = memberships_in_use(f, paid->names[i], day);
+
+		if (memberships_paused_until(f, paid->names[i], day) < day &&
+		    (m == NULL || !is_refunded_on(m, day)))
+			tier_list_add(ret, paid->names[i]);
+	}
+}
+
 /* Whether m was refunded as a mistake, so that the earlier sale `last` stays the one to renew. */
 static bool is_mistake(const Trib__V1__MembershipFact *m, const Trib__V1__MembershipFact *last)
 {
 	if (last == NULL || last->has_days_used || !m->has_days_used)
 		return false;
 	return m->sold_on == last->sold_on ||
-	       (!membership_has_days(m) &&
+	       (!membership_has_days(m) && (m->days_used == 0 || m->refunded >= m->paid) &&
 		strcmp(m->membership->plan, last->membership->plan) != 0);
 }
 

@@ -13,9 +13,10 @@
  *   EN4  A period is a number of days. Those of a tier are queued in the order of their sales. Each begins
  *        on the day of its sale, or after the previous one, or after the award that its sale names. Only
  *        memberships_queue() computes these days, and the order in which entries arrive does not matter.
- *   EN5  A refund ends a period only if it pays back all days that have not begun. It then records the
- *        days used. Whatever it records, the period keeps each day that is still paid, and no unpaid day
- *        after the refund. A cancelled order has no days.
+ *   EN5  A refund ends a period only if it pays back all days that have not begun, or the price less the
+ *        savings. It then records the days used. Whatever days it records, the period keeps each day that is
+ *        still paid, and no unpaid day. It keeps the refund's own day only to lead into a later period of
+ *        its tier. A cancelled order has no days.
  *
  * Two accounts have a queue each until they are merged. A day that has begun by then stays used, and a
  * running period is paused while the other account's earlier ones run:
@@ -34,6 +35,7 @@
 
 #include "common/core/arena.h"
 #include "common/core/ledger/pause.h"
+#include "common/core/ledger/tier_list.h"
 
 #define MEMBERSHIP_MAX_MONTHS 120
 #define MEMBERSHIP_MAX_DAYS 3660 /* of a period, and from a sale to its first day */
@@ -66,7 +68,11 @@ struct day_range {
 bool membership_next_paid_days(const Trib__V1__MembershipFact *m, int32_t day,
 			       struct day_range *ret);
 
-/* What a refund without an amount pays on `day`; never below 0. trib.unearned() is the same in SQL. */
+/* The price of the days that have not begun on `day`, less the refunds so far; never below 0. */
+int64_t membership_price_left(const Trib__V1__MembershipFact *m, int32_t day);
+
+/* What the customer's cancellation pays on `day`: the same, but at most the price less the savings and the
+ * refunds. trib.unearned() is the same in SQL. */
 int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day);
 
 /* The points that a refund of `amount` fen takes back. */
@@ -93,7 +99,21 @@ void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day);
 int MUST_CHECK memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e,
 				const char *store, struct arena *a);
 
+/* Add `amount` fen, which may be negative, to the savings of the period of this sale. f may be NULL. */
+void memberships_add_saved(const Trib__V1__MembershipFacts *f, int32_t node, uint32_t incarnation,
+			   uint64_t seq, int64_t amount);
+
 /* The functions below need queued facts. */
+
+/* The period by which the member has the paid tier on `day`. If a refund has left none, it is the refunded
+ * one. NULL: there is neither. f may be NULL. */
+const Trib__V1__MembershipFact *memberships_in_use(const Trib__V1__MembershipFacts *f,
+						   const char *tier, int32_t day);
+
+/* Those of the `paid` tiers that are neither paused nor refunded on `day`. HQ ends these too, but a store may
+ * know of it sooner, or be offline (EN5, EN10). f may be NULL. */
+void memberships_filter_tiers(const Trib__V1__MembershipFacts *f, const struct tier_list *paid,
+			      int32_t day, struct tier_list *ret);
 
 /* The last day of the unbroken time for which the tier is paid or awarded: of the time that includes
  * `today`, or else of the latest. MEMBERSHIP_NO_DAY if there is none. f may be NULL. */

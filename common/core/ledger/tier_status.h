@@ -5,7 +5,8 @@
  * both a top-up.
  *
  * Invariants
- *   ST1  A store never ends a tier by itself, so no member loses a tier while the store is offline.
+ *   ST1  A store never ends a tier by itself, so no member loses a tier while the store is offline. It only
+ *        leaves out a paid tier that it knows to be paused or refunded.
  *   ST2  A tier that a top-up gave at this store stays until HQ sends a decision that it made after
  *        booking that top-up. Otherwise an older decision could take the tier away again.
  *   ST3  Of all tiers that HQ sends, the one that HQ decided last applies, in whatever order they

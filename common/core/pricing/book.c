@@ -503,6 +503,17 @@ bool rule_book_asks_first_purchase(const struct rule_book *b)
 	return b->asks_first_purchase;
 }
 
+bool rule_book_names_tier(const struct rule_book *b, const char *id, const char *tier)
+{
+	uint32_t term = term_find(b, NAMES_TIERS, tier);
+
+	for (const struct rule *r = b->rules; term != NO_TERM && r < b->rules + b->n_rules; r++) {
+		if (r->names[NAMES_TIERS].n > 0 && strcmp(b->ids[r->number], id) == 0)
+			return range_has(b, r->names[NAMES_TIERS], term);
+	}
+	return false;
+}
+
 const struct rule_budget *rule_book_budget(const struct rule_book *b, uint32_t rule)
 {
 	if (rule >= PRICING_MAX_RULES)

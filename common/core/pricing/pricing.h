@@ -209,6 +209,8 @@ size_t rule_book_count(const struct rule_book *b);
 bool rule_book_takes_points(const struct rule_book *b);
 bool rule_book_asks_birthday(const struct rule_book *b);
 bool rule_book_asks_first_purchase(const struct rule_book *b);
+/* Whether the rule with this id asks for tiers, and this is one of them. `tier` may be NULL. It looks at each rule. */
+bool rule_book_names_tier(const struct rule_book *b, const char *id, const char *tier);
 /* A rule's budget by its number; NULL: it has none. */
 const struct rule_budget *rule_book_budget(const struct rule_book *b, uint32_t rule);
 /* The periods of the book's budgets, as a bit for each enum budget_every. 0: it has no budget. */

@@ -12,6 +12,7 @@
 #include "common/core/till/refund_lines.h"
 #include "common/core/till/refund_to_card.h"
 #include "common/core/till/refund_to_payer.h"
+#include "common/core/till/savings.h"
 
 /* What is refunded of a receipt, over all tenders, before and after this refund. */
 struct progress {
@@ -134,32 +135,40 @@ static struct till_need need_of(const struct till_context *t, const struct recei
 	return need;
 }
 
-/* Decide what comes back of a membership, and whether that ends it. Without an amount, it is the days
- * left (EN5). */
+/* Decide what comes back of a membership, and whether that ends it (EN5). Without an amount, it is the days
+ * left. If the customer is the cause, the savings may lower that, even to 0 (EN31). */
 static enum code take_days_back(const struct till_context *t, const struct account *acc,
 				const struct receipt *of, struct refund_command cmd,
 				struct arena *a, Trib__V1__Refund *body, struct till_facts *facts)
 {
 	Trib__V1__MembershipFact m = memberships_find(acc->memberships, of->entry, of->refunded);
-	int64_t due = membership_refund(&m, t->business_day);
-	enum code c;
+	int64_t left = membership_price_left(&m, t->business_day);
+	int64_t due = cmd.is_by_merchant ? left : membership_refund(&m, t->business_day);
+	bool pays_nothing = false;
+	enum code c = CODE_OK;
 
-	if (!cmd.has_amount && cmd.n_lines == 0 && facts->rest > 0) {
+	if (!cmd.is_cancel && !cmd.has_amount && cmd.n_lines == 0 && facts->rest > 0) {
 		cmd.has_amount = true;
 		cmd.amount = due;
-		if (cmd.amount == 0) {
+		if (left == 0 || (due == 0 && m.has_days_used)) {
 			facts->membership = MEMBERSHIP_NO_DAY_LEFT;
 			facts->detail = DETAIL("要退还已开始的天数，请指定金额",
 					       "to pay back days that have begun, name an amount");
 			return CODE_REFUND_EXCEEDS_SALE;
 		}
+		pays_nothing = due == 0;
 	}
-	c = refund_lines(of, &cmd, a, body, facts);
-	if (c == CODE_OK && !m.has_days_used &&
-	    body->amount >= (due > 0 ? due : m.paid - m.refunded)) {
+	if (pays_nothing)
+		body->rest = facts->rest;
+	else
+		c = refund_lines(of, &cmd, a, body, facts);
+	if (c == CODE_OK && !cmd.is_cancel && !m.has_days_used &&
+	    (body->amount == due || body->amount >= (left > 0 ? left : m.paid - m.refunded))) {
 		body->has_days_used = 1;
 		body->days_used = membership_days_used(&m, t->business_day);
 	}
+	body->has_saved = !cmd.is_by_merchant && (cmd.is_cancel || body->has_days_used);
+	body->saved = body->has_saved ? m.saved : 0;
 	return c;
 }
 
@@ -202,7 +211,7 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	e.refund = make_body(t, of, cmd, a);
 	if (e.refund == NULL)
 		return CODE_INTERNAL;
-	if (e.refund->is_of_membership && !cmd->is_cancel)
+	if (e.refund->is_of_membership)
 		c = take_days_back(t, acc, of, *cmd, a, e.refund, &facts);
 	else
 		c = refund_lines(of, cmd, a, e.refund, &facts);
@@ -232,7 +241,7 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	    (cmd->to_card && refund_to_card(t, of, cmd->spares_payers, &d, e.refund) < 0) ||
 	    draft_undo_points(&d, t, acc, of->entry, e.refund->points_returned,
 			      e.refund->points_clawed_back) < 0 ||
-	    coupons_put_back(acc, of, e.refund, &d) < 0)
+	    coupons_put_back(acc, of, e.refund, &d) < 0 || savings_take_back(of->entry, a, &e) < 0)
 		return CODE_INTERNAL;
 	for (size_t i = 0; i < e.refund->n_paid_out; i++)
 		draft_name_receiver(t, of, e.refund->paid_out[i]);

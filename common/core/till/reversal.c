@@ -4,6 +4,7 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/kinds.h"
+#include "common/core/till/savings.h"
 
 /* Of a package or a coupon, we fetch only the whole uses that lack (EN2). */
 static struct till_need need_of(const Trib__V1__SliceEffect *f, int64_t lacking)
@@ -120,7 +121,8 @@ enum code reversal_decide(const struct till_context *t, const struct account *ac
 		return draft_shortage(t, acc);
 	if (draft_init(&d, a, of->n_effects + acc->n_slices + 1) < 0 || add_opposite(of, &d) < 0 ||
 	    draft_undo_points(&d, t, acc, of, both + (points > 0 ? points : 0),
-			      both + (points < 0 ? -points : 0)) < 0)
+			      both + (points < 0 ? -points : 0)) < 0 ||
+	    savings_take_back(of, a, &e) < 0)
 		return CODE_INTERNAL;
 	if (draft_overfills(&d, acc, ret_facts))
 		return CODE_FORBIDDEN;

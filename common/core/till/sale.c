@@ -18,6 +18,7 @@
 #include "common/core/till/package.h"
 #include "common/core/till/sale_body.h"
 #include "common/core/till/sale_price.h"
+#include "common/core/till/savings.h"
 
 /* How a receipt is paid. */
 struct payment {
@@ -236,7 +237,9 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 	e.sale = s->body;
 	if ((sum < wanted && make_partial(e.sale, wanted - sum) < 0) ||
 	    draft_take(&d, taken, n) < 0 || add_points(t, acc, e.sale, &d) < 0 ||
-	    coupons_take(&s->coupons, &d) < 0 || draft_finish(&d, t, acc, &e) < 0)
+	    coupons_take(&s->coupons, &d) < 0 ||
+	    savings_of_sale(t, acc->memberships, e.sale, a, &e) < 0 ||
+	    draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	if (facts->need.amount == 0 && s->coupons.sooner.amount > 0)
 		facts->need = s->coupons.sooner;

@@ -403,7 +403,8 @@ enum code sale_decide(const struct till_context *t, const struct account *acc,
  * (Refund.paid_out), then stored value (Refund.back). In Refund.back, expired_bonus is not part of
  * bonus: it came back and expired at once. of->refunded must be the sum of all refunds so far:
  * where this one begins depends only on it. A line that was sold in whole pieces comes back only in
- * whole pieces, else CODE_BAD_VALUE. Without an amount, a membership is refunded by its days left. */
+ * whole pieces, else CODE_BAD_VALUE. Without an amount, a membership is refunded by its days left,
+ * and its savings (EN5, EN31). */
 enum code refund_decide(const struct till_context *t, const struct account *acc,
 			const struct receipt *of, const struct refund_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);

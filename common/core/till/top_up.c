@@ -10,6 +10,7 @@
 #include "common/core/money.h"
 #include "common/core/till/bonuses.h"
 #include "common/core/till/package.h"
+#include "common/core/till/savings.h"
 #include "common/core/till/top_up_limits.h"
 
 static int issue_lot(const struct till_context *t, const struct bonuses *g, int64_t paid,
@@ -173,7 +174,8 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 		c = take_from_balance(t, acc, cmd->from_balance, &d, ret_facts);
 	if (c != CODE_OK)
 		return c;
-	if (draft_gain_points(&d, t, acc, g.points, 0) < 0 || draft_finish(&d, t, acc, &e) < 0)
+	if (draft_gain_points(&d, t, acc, g.points, 0) < 0 ||
+	    savings_of_top_up(t, acc->memberships, a, &e) < 0 || draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	if (g.bonus < cmd->min_bonus || g.points < cmd->min_points) {
 		ret_facts->param = "expected_terms";

@@ -7,6 +7,7 @@
 #include "common/core/money.h"
 #include "common/core/pricing/share.h"
 #include "common/core/till/refund_to_payer.h"
+#include "common/core/till/savings.h"
 
 /* A top-up's lot, and what its refund does now. */
 struct issue {
@@ -244,7 +245,8 @@ enum code top_up_refund_decide(const struct till_context *t, const struct accoun
 	    take_slice(x.held, x.held != NULL ? x.held->principal : 0, &d) < 0 ||
 	    take_slice(x.credit, x.credited, &d) < 0 ||
 	    give_back(of, t->today, &d, e.refund_top_up) < 0 ||
-	    draft_claw_points(&d, acc, t->today, of->entry, facts.points_wanted) < 0)
+	    draft_claw_points(&d, acc, t->today, of->entry, facts.points_wanted) < 0 ||
+	    (!x.is_again && savings_take_back(of->entry, a, &e) < 0))
 		return CODE_INTERNAL;
 	if (x.to_balance > 0 && draft_overfills(&d, acc, ret_facts))
 		return CODE_FORBIDDEN;
