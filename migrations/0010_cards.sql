@@ -73,7 +73,7 @@ CREATE TYPE trib.card_item AS (
 	lot bigint, principal bigint, bonus bigint, points bigint, expires integer, tier text, tier_until integer,
 	paid_tier text, paid_from integer, paid_until integer, is_prefunded boolean, is_again boolean,
 	receipt bigint[], amount bigint, seq bigint, business_day integer, days_used integer,
-	put_back bigint[], returned bytea, pause jsonb, transfer jsonb,
+	saved bigint, savings bigint[], put_back bigint[], returned bytea, pause jsonb, transfer jsonb,
 	lane bigint, rule text, issued_on integer, campaign text, call_key text, is_unproven boolean
 );
 

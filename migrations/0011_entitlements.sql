@@ -50,9 +50,20 @@ CREATE TABLE trib.membership_refund (
 	refund_incarnation integer NOT NULL, -- the refund that this entry is, or undoes
 	refund_seq bigint NOT NULL,
 	days_used integer,             -- null: a gesture, or the cancel of the order
+	saved bigint,                  -- the savings that it knew of; null: a gesture, or the merchant is the cause
 	PRIMARY KEY (of_store, of_incarnation, of_seq, store, incarnation, seq)
 );
 CREATE INDEX ON trib.membership_refund (store, business_day); -- for the quota `paid_out`
+
+-- The savings of each sold membership: the sum of what all booked entries record (EN31). After a restore, they may
+-- be booked before the sale.
+CREATE TABLE trib.membership_saving (
+	store integer,
+	incarnation integer,
+	seq bigint,
+	amount numeric NOT NULL,       -- no host can make it overflow
+	PRIMARY KEY (store, incarnation, seq)
+);
 
 -- The paid days that each card has brought from the old system, by its last export.
 CREATE TABLE trib.membership_imported (

@@ -9,6 +9,7 @@
 #include "common/core/pricing/share.h"
 #include "common/core/till/issued_lot.h"
 #include "common/core/till/refund_to_card.h"
+#include "common/core/till/savings.h"
 
 #define ROUNDING_FEN \
 	10 /* by so much, a slice that was taken pro rata may differ from the lot's share */
@@ -292,6 +293,8 @@ int payout_add_membership(struct payout *p, Trib__V1__Entry *sale, const struct 
 	code = refund_decide(&hq, &p->pool, &of, &how, &p->arena, &e, &facts);
 	if (code != CODE_OK)
 		return code == CODE_REFUND_EXCEEDS_SALE ? ERR_NOT_FOUND : ERR_INVALID;
+	if (e.refund->amount == 0) /* HQ writes no such refund: see sale_refund_decide() */
+		return ERR_NOT_FOUND;
 	if (redirect(p, sale, buyer, &e) < 0)
 		return ERR_FULL;
 	paid.amount = 0;
@@ -354,6 +357,11 @@ int payout_refund_lot(const struct account *pool, const struct lot_record *recor
 	return 0;
 }
 
+static int64_t lot_of_top_up(const Trib__V1__Entry *e)
+{
+	return lot_id(e->node, e->incarnation, e->seq);
+}
+
 static int add_lot(struct payout *p, const struct lot_record *record, const Trib__V1__Entry *top_up,
 		   const struct buyer *buyer)
 {
@@ -364,6 +372,10 @@ static int add_lot(struct payout *p, const struct lot_record *record, const Trib
 
 	if (r == 0)
 		r = redirect(p, top_up, buyer, &e);
+	for (size_t i = 0; i < p->n_with_savings && r == 0; i++) {
+		if (lot_of_top_up(p->with_savings[i]) == record->lot && record->refunds == 0)
+			r = savings_take_back(p->with_savings[i], &p->arena, &e);
+	}
 	if (r < 0)
 		return r;
 	if (entry_package(&e) != NULL)
@@ -379,6 +391,25 @@ static bool is_due(const struct payout *p, const struct lot_record *x)
 	return x->issue.principal > 0 && (p->only_lot == 0 || x->lot == p->only_lot) &&
 	       (value_slice(&p->pool, x->lot) != NULL ||
 		value_slice(&p->pool, lot_credit(x->lot)) != NULL);
+}
+
+int payout_note_savings(struct payout *p, const Trib__V1__Entry *top_up)
+{
+	const struct lot_record *record =
+		lot_records_find(p->records, p->n_records, lot_of_top_up(top_up));
+
+	if (record == NULL || record->refunds > 0 || !is_due(p, record))
+		return 0;
+	if (p->n_with_savings == PAYOUT_MAX_ENTRIES)
+		return ERR_FULL;
+	p->with_savings[p->n_with_savings++] = top_up;
+	for (size_t i = 0; i < top_up->n_savings; i++) {
+		const Trib__V1__Saving *x = top_up->savings[i];
+
+		memberships_add_saved(p->pool.memberships, x->node, x->incarnation, x->seq,
+				      -x->amount);
+	}
+	return 0;
 }
 
 static bool takes_from(const Trib__V1__Entry *top_up, int64_t lot)

@@ -77,6 +77,9 @@ struct payout {
 	const Trib__V1__Entry *top_ups[PAYOUT_MAX_ENTRIES];
 	const struct buyer *buyers[PAYOUT_MAX_ENTRIES]; /* of these */
 	size_t n_top_ups;
+	/* The top-ups whose refunds take savings back; borrowed. */
+	const Trib__V1__Entry *with_savings[PAYOUT_MAX_ENTRIES];
+	size_t n_with_savings;
 	int64_t only_lot; /* 0: all lots are refunded */
 	int32_t day; /* the last one of the memberships; bonus that returns may have expired by then */
 	uint64_t decision_no; /* this and the time are those of the first entry's decision */
@@ -97,10 +100,13 @@ static inline int64_t payout_amount(const struct payout_sums *s)
 	return s->for_balance + s->for_packages + s->for_memberships;
 }
 
-/* Call the next three in this order. Each returns ERR_FULL if there are too many lots, or ERR_INVALID if the
+/* Call the next four in this order. Each returns ERR_FULL if there are too many lots, or ERR_INVALID if the
  * books do not fit together. */
 
-/* Refund the unused days of a membership's sale, which this changes. ERR_NOT_FOUND: nothing is due. */
+/* Note a top-up that has savings. If its lot is refunded, its bonus no longer lowers a membership's refund. */
+int MUST_CHECK payout_note_savings(struct payout *p, const Trib__V1__Entry *top_up);
+
+/* Refund what is due for a membership's sale, which this changes. ERR_NOT_FOUND: nothing is due. */
 int MUST_CHECK payout_add_membership(struct payout *p, Trib__V1__Entry *sale,
 				     const struct buyer *buyer, int64_t refunded);
 

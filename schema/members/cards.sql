@@ -1264,6 +1264,9 @@ BEGIN
 	PERFORM trib.give_rewards(rewards) WHERE cardinality(rewards) > 0;
 
 	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package', 'coupon', 'reward') LOOP
+		IF i.savings IS NOT NULL THEN
+			PERFORM trib.note_savings(i.savings);
+		END IF;
 		CASE i.what
 		WHEN 'done' THEN
 			DELETE FROM trib.card_due WHERE id = i.no RETURNING * INTO due;
@@ -1541,7 +1544,7 @@ CREATE OR REPLACE FUNCTION trib.transfer_json(decision bigint, action text) RETU
 	), '{}')
 $$;
 
--- Applies the closing of an account. No refund ends an imported membership, so it ends here, with that day.
+-- Applies the closing of an account. No refund ends an imported membership, so it ends here.
 CREATE OR REPLACE FUNCTION trib.close_account(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	day date := to_timestamp(i.at_ms / 1000.0) AT TIME ZONE trib.chain_zone();
@@ -1549,7 +1552,7 @@ BEGIN
 	UPDATE trib.account SET status = 'closed' WHERE account = i.account;
 	INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
 
-	IF trib.end_imported_memberships(i.account, day + 1) THEN
+	IF trib.end_imported_memberships(i.account, day) THEN
 		PERFORM trib.queue_again(i.account);
 	END IF;
 END
@@ -1591,9 +1594,9 @@ BEGIN
 
 	INSERT INTO trib.membership_refund (
 		store, incarnation, seq, business_day, posting_day, of_store, of_incarnation, of_seq, amount,
-		refund_incarnation, refund_seq, days_used
+		refund_incarnation, refund_seq, days_used, saved
 	)
-	SELECT 0, 1, i.seq, day, day, store, incarnation, seq, i.amount, 1, i.seq, i.days_used -- 0, 1: HQ
+	SELECT 0, 1, i.seq, day, day, store, incarnation, seq, i.amount, 1, i.seq, i.days_used, i.saved -- 0, 1: HQ
 	FROM trib.membership
 	WHERE (store, incarnation, seq) = (m.store, m.incarnation, m.seq);
 	IF FOUND THEN

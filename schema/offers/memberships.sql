@@ -1,23 +1,38 @@
 -- Paid memberships: what trib-hq needs to queue them, and what is not earned of them yet. The queue itself is in
 -- common/core/ledger/membership.c. SQL only reads its result (EN4).
 --
---   trib.membership, _imported, _refund, _transfer, trib.pause
+--   trib.membership, _imported, _refund, _saving, _transfer, trib.pause
 --      │      └──trib.memberships_of()──> tier review ──> trib.membership_period
 --      ├──────────────────────────────────────────────────────────┘
 --      ├──> trib.membership_held ──> trib.membership_now ──> renewals, the member's page, limits
 --      └──> trib.membership_month ──> book.membership, trib.deferrals()
 
--- Returns the price of a period's days after `day`, rounded up, less its refunds. A refund on that day pays as much.
+-- Returns the price of a period's days after `day`, rounded up, less its refunds. At least `saved` counts as earned,
+-- unless that is null. The books pass the savings for which a cancellation has charged.
 CREATE OR REPLACE FUNCTION trib.unearned(
-	paid bigint, refunded bigint, days integer, paid_days datemultirange, day date
+	paid bigint, refunded bigint, days integer, paid_days datemultirange, day date, saved bigint
 ) RETURNS bigint
 LANGUAGE sql IMMUTABLE
 	RETURN greatest(
-		paid - refunded - paid * greatest(
-			days - trib.count_all_days(paid_days * multirange(daterange(day + 1, NULL))), 0
-		) / days,
+		paid - refunded - greatest(
+			paid * (days - trib.count_all_days(paid_days * multirange(daterange(day + 1, NULL)))) / days,
+			saved,
+			0
+		),
 		0
 	);
+
+-- Returns the savings of the membership that this entry has sold, in fen (EN31). The bound is AMOUNT_MAX.
+CREATE OR REPLACE FUNCTION trib.saved_by(of_store integer, of_incarnation integer, of_seq bigint) RETURNS bigint
+LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
+BEGIN
+	RETURN least(greatest((
+		SELECT amount
+		FROM trib.membership_saving
+		WHERE (store, incarnation, seq) = (of_store, of_incarnation, of_seq)
+	), 0), 1e12);
+END
+$$;
 
 -- Makes the tier review of an account due, and notifies the stores of its new days.
 CREATE OR REPLACE FUNCTION trib.queue_again(of uuid) RETURNS void LANGUAGE sql AS $$
@@ -79,16 +94,16 @@ BEGIN
 END
 $$;
 
--- The refunds of memberships. `undone_on` is the posting day of a refund's reversal, or infinity.
+-- The refunds of memberships. `undone_on` is the posting day of a refund's reversal, or infinity. A refund may be of 0.
 CREATE OR REPLACE VIEW trib.membership_end AS
-	SELECT r.of_store, r.of_incarnation, r.of_seq, r.business_day, r.posting_day, r.amount, r.days_used,
-		coalesce(u.posting_day, 'infinity') AS undone_on
+	SELECT r.of_store, r.of_incarnation, r.of_seq, r.business_day, r.posting_day, r.amount, r.days_used, r.saved,
+		r.store, r.incarnation, r.seq, coalesce(u.posting_day, 'infinity') AS undone_on
 	FROM trib.membership_refund r
 	LEFT JOIN trib.membership_refund u
 		ON (u.of_store, u.of_incarnation, u.of_seq) = (r.of_store, r.of_incarnation, r.of_seq)
 			AND (u.store, u.refund_incarnation, u.refund_seq) = (r.store, r.incarnation, r.seq)
-			AND u.amount < 0
-	WHERE r.amount > 0;
+			AND (u.incarnation, u.seq) <> (r.incarnation, r.seq)
+	WHERE (r.refund_incarnation, r.refund_seq) = (r.incarnation, r.seq);
 
 -- The trigger `award_changed` on trib.tier_status. Records in trib.award_cut that an award ends early, also if no sale
 -- waits for it yet: an offline store may have one.
@@ -167,6 +182,7 @@ CREATE OR REPLACE VIEW trib.membership_held AS
 		least(coalesce(e.refunded, 0), m.paid)::bigint AS refunded,
 		coalesce(m.ended_on, e.ended_on) AS ended_on,
 		CASE WHEN m.ended_on IS NULL THEN e.days_used ELSE m.last_day - m.first_day + 1 END AS days_used,
+		e.saved AS saved_at_refund,
 		transfer_no, m.days_when_received, given.day AS given_on, given.days_used AS days_when_given
 	FROM (
 		SELECT o.*, o.account AS holder, 0::bigint AS transfer_no, NULL::date AS received_on,
@@ -187,7 +203,7 @@ CREATE OR REPLACE VIEW trib.membership_held AS
 		LIMIT 1
 	) given ON true
 	CROSS JOIN LATERAL (
-		SELECT sum(amount) AS refunded, min(days_used) AS days_used, coalesce(
+		SELECT sum(amount) AS refunded, min(days_used) AS days_used, max(saved) AS saved, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),
 			CASE WHEN sum(amount) >= m.paid THEN max(business_day) END
 		) AS ended_on
@@ -214,25 +230,38 @@ BEGIN
 END
 $$;
 
--- Opens the exception `used_days_refunded`, once, if a period's refund has paid back days that were over, but that its
--- store did not count as used. Closes it if that is no longer so: the refund was cancelled, or a pause has come back
--- after a restore. The period's queue must be up to date.
+-- Opens the exception `used_days_refunded`, once, if a period's refund has paid back days that were over, or savings,
+-- of which its store did not know. Closes it if that is no longer so: the refund was cancelled, goods have come back,
+-- or a restore has brought a pause back. The period's queue must be up to date.
 CREATE OR REPLACE FUNCTION trib.compare_membership_refund(sale trib.membership) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	sale_txn text := concat_ws('-', trib.party_name(sale.store), sale.incarnation, sale.seq);
 	x record;
 BEGIN
 	SELECT m.account, r.store, concat_ws('-', trib.party_name(r.store), r.incarnation, r.seq) AS txn, m.refunded,
-		for_days_left - trib.unearned(m.paid, 0, m.days, m.paid_days, m.ended_on) AS overpaid
+		as_unused - trib.unearned(m.paid, 0, m.days, m.paid_days, used.until, used.saved) AS overpaid
 	INTO x
 	FROM trib.membership_now m
-	JOIN trib.membership_refund r
-		ON (r.of_store, r.of_incarnation, r.of_seq, r.days_used) = (m.store, m.incarnation, m.seq, m.days_used)
-	CROSS JOIN least(m.refunded, m.paid - m.paid * least(m.days_used, m.days) / m.days) for_days_left
-	WHERE (m.store, m.incarnation, m.seq) = (sale.store, sale.incarnation, sale.seq) AND r.amount > 0
-		AND for_days_left > trib.unearned(m.paid, 0, m.days, m.paid_days, m.ended_on - 1)
+	JOIN trib.membership_end r
+		ON (r.of_store, r.of_incarnation, r.of_seq) = (m.store, m.incarnation, m.seq)
+			AND r.undone_on = 'infinity' AND coalesce(r.days_used = m.days_used, r.saved IS NOT NULL)
+	-- The cancel of an order counts no days, and the merchant's cause no savings.
+	CROSS JOIN LATERAL (
+		SELECT CASE WHEN r.days_used IS NULL THEN sale.business_day - 1 ELSE m.ended_on END,
+			CASE WHEN r.saved IS NOT NULL THEN trib.saved_by(m.store, m.incarnation, m.seq) END
+	) used(until, saved)
+	CROSS JOIN least(
+		m.refunded, m.paid - greatest(m.paid * least(coalesce(r.days_used, 0), m.days) / m.days, r.saved)
+	) as_unused
+	WHERE (m.store, m.incarnation, m.seq) = (sale.store, sale.incarnation, sale.seq)
+		AND as_unused > trib.unearned(m.paid, 0, m.days, m.paid_days, used.until - 1, used.saved)
 	ORDER BY r.business_day DESC, r.seq DESC, r.store
 	LIMIT 1;
+
+	UPDATE trib.exception
+	SET evidence = evidence || jsonb_build_object('overpaid', x.overpaid)
+	WHERE kind = 'used_days_refunded' AND closed_at IS NULL AND evidence->>'txn' = x.txn
+		AND (evidence->>'overpaid')::bigint <> x.overpaid;
 
 	PERFORM trib.close_exception(id, NULL, 0)
 	FROM trib.exception
@@ -248,6 +277,51 @@ BEGIN
 		WHERE kind = 'used_days_refunded' AND evidence->>'txn' = x.txn
 			AND (closed_at IS NULL OR closed_by IS NOT NULL)
 	);
+END
+$$;
+
+-- Adds entries' savings to their memberships (EN31). `numbers` has five for each: the sale's store, incarnation and
+-- seq, the amount, and the node that has written the entry. While savings can change a refund, facts become due for
+-- the other stores that know the member. Returns whether any have. A membership that is refunded already gets a tier
+-- review, which compares its refund again.
+CREATE OR REPLACE FUNCTION trib.note_savings(numbers bigint[]) RETURNS boolean
+LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	WITH given AS (
+		SELECT numbers[i]::integer AS store, numbers[i + 1]::integer AS incarnation, numbers[i + 2] AS seq,
+			sum(numbers[i + 3]) AS amount, array_agg(DISTINCT numbers[i + 4]) AS writers
+		FROM generate_series(1, cardinality(numbers), 5) i
+		GROUP BY 1, 2, 3
+	), added AS (
+		INSERT INTO trib.membership_saving AS s (store, incarnation, seq, amount)
+		SELECT store, incarnation, seq, amount
+		FROM given
+		ORDER BY 1, 2, 3
+		ON CONFLICT (store, incarnation, seq) DO UPDATE
+		SET amount = s.amount + excluded.amount
+		RETURNING store, incarnation, seq, amount AS saved
+	), periods AS MATERIALIZED (
+		SELECT store, incarnation, seq, writers, least(saved, saved - amount) < m.paid AS changes_refund,
+			coalesce(trib.membership_receiver(store, incarnation, seq), trib.root(m.account)) AS holder
+		FROM added
+		JOIN given USING (store, incarnation, seq)
+		JOIN trib.membership m USING (store, incarnation, seq)
+	), reviews AS (
+		INSERT INTO trib.tier_top_up (account, store)
+		SELECT DISTINCT p.holder, p.store
+		FROM periods p
+		JOIN trib.membership_refund r
+			ON (r.of_store, r.of_incarnation, r.of_seq) = (p.store, p.incarnation, p.seq)
+	)
+	INSERT INTO trib.facts_due AS f (store, account)
+	SELECT DISTINCT k.store, k.account
+	FROM periods p
+	JOIN trib.account_known k ON k.account = p.holder
+	WHERE p.changes_refund AND k.store <> ANY (p.writers)
+	ORDER BY 1, 2
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = f.turn + 1;
+	RETURN FOUND;
 END
 $$;
 
@@ -297,7 +371,8 @@ DECLARE
 				coalesce(not_before - epoch, 0), ordinal,
 				(SELECT NOT s.allows_top_ups FROM trib.store s WHERE s.store = m.store),
 				array_position(kin, account), transfer_no, days_when_received,
-				coalesce(given_on - epoch, 0), coalesce(days_when_given, 0)
+				coalesce(given_on - epoch, 0), coalesce(days_when_given, 0),
+				trib.saved_by(store, incarnation, seq), coalesce(saved_at_refund, 0)
 			) ORDER BY business_day, ordinal
 		)
 		FROM (
@@ -397,14 +472,16 @@ BEGIN
 END
 $$;
 
--- Returns what refunds of the memberships of an account, and of those merged with it, would pay today.
+-- Returns the price of the days that are left of the memberships of an account, and of those merged with it. Savings
+-- lower it only after a cancellation, because these days can still be used, or transferred.
 CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid)
 RETURNS numeric
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
 	RETURN (
-		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, trib.chain_today())), 0)
-		FROM unnest(trib.kin(of)) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today, saved_at_refund)), 0)
+		FROM trib.chain_today() today, unnest(trib.kin(of)) k,
+			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 	);
 END
 $$;
@@ -478,7 +555,7 @@ $$;
 
 -- Returns what is not earned yet of all memberships, at the end of today.
 CREATE OR REPLACE FUNCTION trib.unearned_now() RETURNS numeric LANGUAGE sql STABLE AS $$
-	SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today)), 0)
+	SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today, saved_at_refund)), 0)
 	FROM trib.chain_today() today
 	JOIN trib.membership_now ON last_day > today
 $$;
@@ -519,7 +596,7 @@ CREATE OR REPLACE VIEW trib.membership_month AS
 	SELECT m.account, m.plan, m.tier, m.store, m.incarnation, m.seq, m.business_day, m.posting_day, m.paid,
 		s.code, s.entity, t.month::date AS month, lower(x.paid_days) AS first_day, z.last_day,
 		n.latest_day, e.refunded, e.ended_on,
-		trib.unearned(m.paid, e.refunded, n.days, x.paid_days, x.day) AS unearned
+		trib.unearned(m.paid, e.refunded, n.days, x.paid_days, x.day, e.saved) AS unearned
 	FROM trib.membership m
 	LEFT JOIN trib.membership_days p USING (store, incarnation, seq)
 	LEFT JOIN (
@@ -547,7 +624,7 @@ CREATE OR REPLACE VIEW trib.membership_month AS
 	) x(day, paid_days)
 	CROSS JOIN LATERAL (SELECT upper(x.paid_days) - 1) z(last_day)
 	CROSS JOIN LATERAL (
-		SELECT least(coalesce(sum(amount), 0), m.paid)::bigint AS refunded, coalesce(
+		SELECT least(coalesce(sum(amount), 0), m.paid)::bigint AS refunded, max(saved) AS saved, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),
 			CASE WHEN sum(amount) >= m.paid THEN max(business_day) END
 		) AS ended_on

@@ -331,7 +331,7 @@ BEGIN
 			FROM unnest(kin) k
 			CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 			WHERE m.last_day >= greatest(today, m.first_day)
-				OR trib.unearned(m.paid, m.refunded, m.days, m.paid_days, today) > 0
+				OR trib.unearned(m.paid, m.refunded, m.days, m.paid_days, today, m.saved_at_refund) > 0
 			ORDER BY m.first_day
 			LIMIT 24
 		);

@@ -458,6 +458,7 @@ components:
         import_txn: {type: string, description: What a transfer calls an imported one.}
         refund: {type: integer, description: 'What a refund without an amount pays today, in fen.'}
         points_clawed_back: {type: integer}
+        saved: {type: integer, description: 'Its savings, if it has any. `refund` is at most the price less these.'}
 
     MemberBalance:
       type: object

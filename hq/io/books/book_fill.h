@@ -59,6 +59,7 @@ bool book_fill_card_dues(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_seals(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_memberships(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_savings(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_coupon_uses(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p);
 

@@ -476,7 +476,7 @@ bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params
 		n_of_sales += entry_refund(g->refunds[i]) != NULL;
 	if (n_of_sales == 0)
 		return false;
-	b = pg_array(p, PG_INT8, 11 * n_of_sales);
+	b = pg_array(p, PG_INT8, 12 * n_of_sales);
 	for (size_t i = 0; i < g->n_refunds; i++) {
 		const Trib__V1__Entry *e = g->refunds[i];
 		const Trib__V1__Refund *r = entry_refund(e);
@@ -491,8 +491,34 @@ bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params
 				    (int64_t)r->of_seq, is_undo ? -r->amount : r->amount,
 				    is_undo ? e->reversal->of_incarnation : e->incarnation,
 				    (int64_t)(is_undo ? e->reversal->of_seq : e->seq),
-				    r->has_days_used ? r->days_used : -1 },
-			    11);
+				    r->has_days_used ? r->days_used : -1,
+				    r->has_saved ? r->saved : -1 },
+			    12);
+	}
+	return true;
+}
+
+bool book_fill_savings(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->n_of_accounts; i++)
+		n += g->of_accounts[i]->n_savings;
+	if (n == 0)
+		return false;
+	b = pg_array(p, PG_INT8, 5 * n);
+	for (size_t i = 0; i < g->n_of_accounts; i++) {
+		const Trib__V1__Entry *e = g->of_accounts[i];
+
+		for (size_t k = 0; k < e->n_savings; k++) {
+			const Trib__V1__Saving *x = e->savings[k];
+
+			put_numbers(b,
+				    (const int64_t[]){ x->node, x->incarnation, (int64_t)x->seq,
+						       x->amount, e->node },
+				    5);
+		}
 	}
 	return true;
 }

@@ -42,6 +42,7 @@ const struct book_sql book_sqls[] = {
 	/* These need the posting days of `runs`. */
 	{ "membership", membership_sql, book_fill_memberships },
 	{ "membership_refund", membership_refund_sql, book_fill_membership_refunds },
+	{ "savings", "SELECT WHERE trib.note_savings($1::int8[])", book_fill_savings },
 	{ "typed", typed_sql, book_fill_typed },
 	{ "posting", posting_sql, book_fill_postings },
 	{ "quarantine", quarantine_sql, book_fill_quarantine },
@@ -57,4 +58,4 @@ const struct book_sql book_sqls[] = {
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
 const size_t book_facts_sql = 3, book_cards_sql = 7, book_transit_sql = 2, book_issue_sql = 11;
-const size_t book_membership_sql = 30;
+const size_t book_membership_sql = 30, book_savings_sql = 32;

@@ -17,7 +17,7 @@ struct book_sql {
 extern const struct book_sql book_sqls[];
 extern const size_t book_n_sqls;
 extern const size_t book_facts_sql; /* index in book_sqls; if it adds rows, facts are due */
-extern const size_t book_membership_sql; /* the same */
+extern const size_t book_membership_sql, book_savings_sql; /* the same */
 extern const size_t book_transit_sql; /* index in book_sqls; if it runs, facts are due */
 extern const size_t book_issue_sql; /* index in book_sqls; with several rows, facts are due */
 

@@ -644,12 +644,12 @@ FROM m, trib.pauses_after(account, store, incarnation, seq) no
 ORDER BY no, seq DESC -- free days follow the last period
 
 -- name: membership_refund(numbers)
--- Records those refunds and reversals whose sale is a membership. @numbers has 11 for each: the table's columns,
+-- Records those refunds and reversals whose sale is a membership. @numbers has 12 for each: the table's columns,
 -- without the posting day.
 WITH d AS MATERIALIZED (
 	SELECT n, m.account, date '1970-01-01' + n[4]::int4 AS day
-	FROM generate_series(1, cardinality(@numbers::int8[]), 11) i,
-		LATERAL (SELECT (@numbers::int8[])[i : i + 10]) x(n),
+	FROM generate_series(1, cardinality(@numbers::int8[]), 12) i,
+		LATERAL (SELECT (@numbers::int8[])[i : i + 11]) x(n),
 		LATERAL (
 			SELECT account FROM trib.membership
 			WHERE (store, incarnation, seq) = (n[5], n[6], n[7]) OFFSET 0
@@ -657,10 +657,10 @@ WITH d AS MATERIALIZED (
 ), r AS (
 	INSERT INTO trib.membership_refund (
 		store, incarnation, seq, business_day, posting_day, of_store, of_incarnation, of_seq, amount,
-		refund_incarnation, refund_seq, days_used
+		refund_incarnation, refund_seq, days_used, saved
 	)
 	SELECT n[1], n[2], n[3], day, trib.posting_day(n[1]::int4, n[2]::int4, n[3], day), n[5], n[6], n[7], n[8],
-		n[9], n[10], nullif(n[11], -1)
+		n[9], n[10], nullif(n[11], -1), nullif(n[12], -1)
 	FROM d
 )
 INSERT INTO trib.tier_top_up (account, store)

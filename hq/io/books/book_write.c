@@ -311,7 +311,7 @@ static void check_rows(struct book *b, const PGresult *r)
 
 		if (sql == book_transit_sql || (sql == book_issue_sql && PQntuples(r) > 1) ||
 		    (((sql >= book_facts_sql && sql <= book_cards_sql) ||
-		      sql == book_membership_sql) &&
+		      sql == book_membership_sql || sql == book_savings_sql) &&
 		     atoi(PQcmdTuples((PGresult *)(uintptr_t)r)) > 0))
 			b->are_facts_due = true;
 		return;

@@ -125,8 +125,25 @@ static void set_refund(json_t *item, const Trib__V1__Entry *e)
 			      cards_receipt_of(e), "amount", (json_int_t)b->amount, "seq",
 			      (json_int_t)e->seq, "business_day", e->business_day, "days_used",
 			      b->has_days_used ? json_integer(b->days_used) : NULL));
-	sqljson_set(item, json_pack("{s:o, s:o*, s:I}", "put_back", put_back_of(e), "returned",
-				    returned_of(b), "points", (json_int_t)b->points_returned));
+	sqljson_set(item,
+		    json_pack("{s:o, s:o*, s:I, s:o*}", "put_back", put_back_of(e), "returned",
+			      returned_of(b), "points", (json_int_t)b->points_returned, "saved",
+			      b->has_saved ? json_integer(b->saved) : NULL));
+}
+
+/* The numbers for trib.note_savings(). */
+static json_t *savings_of(const Trib__V1__Entry *e)
+{
+	json_t *numbers = json_array();
+
+	for (size_t i = 0; i < e->n_savings; i++) {
+		sqljson_append(numbers, json_integer(e->savings[i]->node));
+		sqljson_append(numbers, json_integer(e->savings[i]->incarnation));
+		sqljson_append(numbers, json_integer((json_int_t)e->savings[i]->seq));
+		sqljson_append(numbers, json_integer(e->savings[i]->amount));
+		sqljson_append(numbers, json_integer(e->node));
+	}
+	return numbers;
 }
 
 json_t *cards_slices_of(const Trib__V1__Entry *e)
@@ -168,6 +185,8 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 		sqljson_set(item, json_pack("{s:o}", "put_back", put_back_of(e)));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
 		set_refund(item, e);
+	if (e->n_savings > 0)
+		sqljson_set(item, json_pack("{s:o}", "savings", savings_of(e)));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
 		set_moved(item, e->moved);
 }

@@ -144,6 +144,13 @@ static int read_top_up(struct paying *x, json_t *row)
 	return read_buyer(x, row, &p->buyers[p->n_top_ups++]);
 }
 
+static int read_savings(struct paying *x, json_t *hex)
+{
+	const Trib__V1__Entry *e = unpack(json_string_value(hex), &x->payout.arena.allocator);
+
+	return e != NULL ? payout_note_savings(&x->payout, e) : ERR_FULL;
+}
+
 /* The row of a credit lot has the terms of the lot that it belongs to. */
 static struct slice terms_of(const json_t *row)
 {
@@ -253,7 +260,7 @@ static int read_pool(struct paying *x, const PGresult *rows)
 
 	(void)json_array_clear(x->recalls);
 	x->farthest = CANCEL_IN_POOL;
-	p->n_records = p->n_top_ups = p->n_entries = 0;
+	p->n_records = p->n_top_ups = p->n_with_savings = p->n_entries = 0;
 	p->sums = (struct payout_sums){ 0 };
 	p->received = NULL;
 	arena_init(&p->arena, x->memory, sizeof(x->memory));
@@ -279,6 +286,8 @@ static int build(struct paying *x, const PGresult *rows)
 	p->wall_ms = x->wall_ms;
 	if (r == 0)
 		r = read_list(x, rows, HOLDINGS_HOLDERS, read_holder);
+	if (r == 0)
+		r = read_list(x, rows, HOLDINGS_WITH_SAVINGS, read_savings);
 	if (r == 0)
 		r = read_list(x, rows, HOLDINGS_RECEIPTS, read_receipt);
 	if (r == 0)

@@ -1,6 +1,6 @@
 -- name: holdings(request)
 -- columns: account, home_store, is_closed, is_in_old_system, is_recovering, is_done, lots, slices, holders, entries,
---   memberships, receipts, request, sale, points, top_ups, receivers
+--   memberships, receipts, request, sale, points, top_ups, receivers, with_savings
 -- What a payout must know of an account and of those merged with it. There is no row if the account is unknown. Days
 -- count from 1970-01-01, and 2147483647 is LOT_NEVER. The units are 1 value, 2 points and 3 uses, and bit 62 marks a
 -- credit lot. OFFSET 0 keeps the lookups by index, for one account at a time.
@@ -144,7 +144,15 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 		FROM issued t, trib.package_top_up(t.lot) e
 		WHERE asked.seq = 0
 	),
-	trib.receivers_records(asked.kin)
+	trib.receivers_records(asked.kin),
+	(
+		-- The top-ups that have savings (30), of the lots that are left.
+		SELECT json_agg(encode(e.bytes, 'hex'))
+		FROM issued t,
+			trib.entry_at(trib.lot_issuer(t.lot), ((t.lot >> 32) & 1023)::integer, t.lot & 4294967295) e
+		WHERE asked.seq = 0 AND t.unit = 1 AND t.issued_bonus > 0 AND t.lot IN (SELECT lot FROM held)
+			AND trib.field_of(e.bytes, 30) IS NOT NULL
+	)
 FROM asked
 JOIN trib.account a ON a.account = asked.root
 

@@ -102,7 +102,7 @@ static void read_membership(struct transfer *t, const json_t *row)
 			 m->node != 0 ? m->membership->plan : m->membership->tier);
 		x->quantity = membership_days_left(m, x->day);
 		x->days_used = membership_days_used(m, x->day);
-		x->amount = membership_refund(m, x->day);
+		x->amount = membership_price_left(m, x->day);
 	}
 }
 

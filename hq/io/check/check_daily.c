@@ -370,6 +370,8 @@ static void resume(struct check_run *c, const struct check_proof *last)
 	c->proof.n_accounts = last->n_accounts;
 	c->proof.n_evicted_grants = last->n_evicted_grants;
 	memcpy(c->proof.digests, last->digests, sizeof(last->digests));
+	c->proof.savings = last->savings;
+	memcpy(c->proof.savings_key, last->savings_key, sizeof(last->savings_key));
 	for (enum kept t = KEPT_POOL; t < N_LARGE; t++) {
 		c->daily->sources[t].has_rows = true;
 		c->daily->sources[t].base.has_evicted = c->is_continued;

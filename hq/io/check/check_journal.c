@@ -288,6 +288,7 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	}
 	check_price(c, j->i, e);
 	check_memberships(c, e);
+	check_savings(c, e);
 	check_budgets(c, e);
 	check_shifts(c, e);
 	check_stock(c, e);

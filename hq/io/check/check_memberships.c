@@ -1,5 +1,5 @@
-/* Compares trib.membership, trib.membership_refund and trib.pause_change with the entries. Called by
- * check.c, and for each entry by check_journal.c and check_repairs.c.
+/* Compares trib.membership, trib.membership_refund, trib.membership_saving and trib.pause_change with the
+ * entries. Called by check.c, and for each entry by check_journal.c and check_repairs.c.
  *
  * A refund does not prove that its sale was a membership, and that sale may be in a journal that is
  * read later, or not at all. So each proof reads the keys of all rows first. Each of these rows is
@@ -72,6 +72,8 @@ void check_memberships_load(struct check_run *c)
 	check_daily_limit(c, &c->memberships);
 	check_daily_limit(c, &c->membership_texts);
 	c->has_memberships = true;
+	if (check_folds_all(c))
+		crypto_shorthash_keygen(c->proof.savings_key);
 	pgcursor_open(&rows, c->conn, "memberships", memberships_sql, c->changed, c->changed,
 		      c->changed);
 	while (pgcursor_next(&rows))
@@ -114,11 +116,12 @@ static bool describe_refund(struct check_run *c, const Trib__V1__Entry *e, char 
 		return false;
 	snprintf(ret, TEXT_BYTES,
 		 "%" PRId64 " back on %s, posted %s, of sale %d-%u-%" PRIu64
-		 ", by refund %u-%" PRIu64 ", days used: %d",
+		 ", by refund %u-%" PRIu64 ", days used: %d, saved: %" PRId64,
 		 is_undo ? -b->amount : b->amount, check_day_text(e->business_day, days[0]),
 		 check_day_text(refold_posting_day(&c->refold, e), days[1]), of.store,
 		 of.incarnation, of.seq, is_undo ? e->reversal->of_incarnation : e->incarnation,
-		 is_undo ? e->reversal->of_seq : e->seq, b->has_days_used ? b->days_used : -1);
+		 is_undo ? e->reversal->of_seq : e->seq, b->has_days_used ? b->days_used : -1,
+		 b->has_saved ? b->saved : -1);
 	return true;
 }
 
@@ -185,8 +188,48 @@ void check_memberships(struct check_run *c, const Trib__V1__Entry *e)
 		differ(c, &key, expected, text_of(c, &key));
 }
 
+/* A row's savings grow with each purchase, so no digest of rows can prove them. We compare one sum instead, in
+ * which each period has its own odd factor. The factors are secret, so that changes cannot be made to cancel out. */
+static uint64_t weigh(const struct check_run *c, int64_t store, int64_t incarnation, int64_t seq,
+		      int64_t amount)
+{
+	const int64_t period[] = { store, incarnation, seq };
+	uint64_t factor;
+
+	crypto_shorthash((uint8_t *)&factor, (const uint8_t *)period, sizeof(period),
+			 c->proof.savings_key);
+	return (factor | 1) * (uint64_t)amount;
+}
+
+void check_savings(struct check_run *c, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_savings; i++) {
+		const Trib__V1__Saving *x = e->savings[i];
+
+		c->proof.savings += weigh(c, x->node, x->incarnation, (int64_t)x->seq, x->amount);
+	}
+}
+
+static void compare_savings(struct check_run *c)
+{
+	struct pgcursor rows;
+	uint64_t sum = 0;
+
+	pgcursor_open(&rows, c->conn, "savings", savings_sql);
+	while (pgcursor_next(&rows))
+		sum += weigh(c, pgc_int(&rows, SAVINGS_STORE), pgc_int(&rows, SAVINGS_INCARNATION),
+			     pgc_int(&rows, SAVINGS_SEQ), pgc_int(&rows, SAVINGS_AMOUNT));
+	pgcursor_close(&rows);
+	if (sum != c->proof.savings && check_folds_all(c))
+		check_differ(c, "membership", "the sums of the entries", "other sums", "savings");
+	else if (sum != c->proof.savings)
+		c->full_proof_reason = "rows_changed";
+}
+
 void check_memberships_end(struct check_run *c)
 {
+	if (c->has_memberships)
+		compare_savings(c);
 	for (struct growing_scan scan = { 0 };
 	     check_folds_all(c) && growing_next(&c->memberships, &scan);) {
 		const struct membership_row *x = scan.row;

@@ -20,7 +20,8 @@ UNION ALL
 SELECT store, incarnation, seq, false,
 	CASE WHEN @refund_changed THEN concat(
 		amount, ' back ', {DAYS}, ', of sale ', of_store, '-', of_incarnation, '-', of_seq,
-		', by refund ', refund_incarnation, '-', refund_seq, ', days used: ', coalesce(days_used, -1)
+		', by refund ', refund_incarnation, '-', refund_seq, ', days used: ', coalesce(days_used, -1),
+		', saved: ', coalesce(saved, -1)
 	) END,
 	{ROW_HASH(r)}
 FROM trib.membership_refund r
@@ -34,3 +35,9 @@ SELECT 0, 0, no, false,
 	) END,
 	{ROW_HASH(p)}
 FROM trib.pause_change p
+
+-- name: savings
+-- columns: store, incarnation, seq, amount
+-- An amount that does not fit a bigint is a difference, and must not fail the statement.
+SELECT store, incarnation, seq, least(greatest(amount, -9e18), 9e18)::int8
+FROM trib.membership_saving

@@ -200,6 +200,8 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 	}
 	if (w == NULL || !w->has_refunded) /* or else the refund counts for no receipt */
 		check_memberships(c, e);
+	if (w == NULL || !w->is_void)
+		check_savings(c, e);
 	check_budgets(c, e);
 	check_shifts(c, e);
 	check_stock(c, e);

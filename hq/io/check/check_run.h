@@ -106,6 +106,8 @@ struct check_proof { /* what is known of a proof as a whole */
 	uint64_t n_entries, n_accounts, n_evicted_grants;
 	uint8_t texts[32]; /* hash of the accounts' texts, in their order */
 	uint64_t digests[CHECK_TABLES]; /* the hashes of all rows that were proven, by XOR */
+	uint64_t savings; /* a weighted sum of all entries' savings, and the key of its weights */
+	uint8_t savings_key[16];
 };
 
 struct check_period { /* a closed month, as HQ's journal has it */
@@ -324,6 +326,7 @@ void check_imports_finish(struct check_run *c);
  * entry with its row, and report the rows without an entry. */
 void check_memberships_load(struct check_run *c);
 void check_memberships(struct check_run *c, const Trib__V1__Entry *e);
+void check_savings(struct check_run *c, const Trib__V1__Entry *e);
 void check_memberships_end(struct check_run *c);
 void check_memberships_finish(struct check_run *c);
 

@@ -82,17 +82,18 @@ static void read_packages(const json_t *rows, Trib__V1__MembershipFacts *f)
 static bool read_sold(json_t *row, Trib__V1__MembershipFact *f, Trib__V1__Membership *m,
 		      int *ret_owner)
 {
-	json_int_t incarnation, seq, paid, num, den, refunded, transfer_no;
+	json_int_t incarnation, seq, paid, num, den, refunded, transfer_no, saved, saved_at_refund;
 
 	trib__v1__membership_fact__init(f);
 	trib__v1__membership__init(m);
-	if (json_unpack(row,
-			"[i, s, I, I, s, s, i, i, b, I, I, I, I, i, i, i, i, i, b, i, I, i, i, i]",
-			&f->node, &f->store, &incarnation, &seq, &m->plan, &m->tier, &m->first_day,
-			&m->last_day, &m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on,
-			&f->sold_on, &f->days_used, &m->not_before, &m->ordinal,
-			&f->forbids_top_ups, ret_owner, &transfer_no, &f->days_when_received,
-			&f->given_on, &f->days_when_given) != 0)
+	if (json_unpack(
+		    row,
+		    "[i, s, I, I, s, s, i, i, b, I, I, I, I, i, i, i, i, i, b, i, I, i, i, i, I, I]",
+		    &f->node, &f->store, &incarnation, &seq, &m->plan, &m->tier, &m->first_day,
+		    &m->last_day, &m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on,
+		    &f->sold_on, &f->days_used, &m->not_before, &m->ordinal, &f->forbids_top_ups,
+		    ret_owner, &transfer_no, &f->days_when_received, &f->given_on,
+		    &f->days_when_given, &saved, &saved_at_refund) != 0)
 		return false;
 	f->incarnation = (uint32_t)incarnation;
 	f->seq = (uint64_t)seq;
@@ -109,6 +110,10 @@ static bool read_sold(json_t *row, Trib__V1__MembershipFact *f, Trib__V1__Member
 	f->rate_num = num;
 	f->rate_den = den;
 	f->refunded = f->has_given_on ? 0 : refunded;
+	f->saved = f->has_given_on ? 0 : saved;
+	f->has_saved = f->saved != 0;
+	f->saved_at_refund = f->has_days_used ? saved_at_refund : 0;
+	f->has_saved_at_refund = f->saved_at_refund != 0;
 	f->n_pauses = read_pauses((const int64_t[]){ f->node, incarnation, seq, transfer_no }, 4,
 				  &f->pauses);
 	return true;
