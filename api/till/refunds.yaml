@@ -361,6 +361,11 @@ components:
             Refund of a sale, or of a package that the balance paid for: the part of `amount` that does not come back,
             because it was a bonus that expired or went back with its top-up. Absent if there is none.
         points_clawed_back: {$ref: '#/components/schemas/Points'}
+        saved:
+          $ref: '#/components/schemas/Minor'
+          description: >-
+            The customer ends a membership: what it has saved them, as far as this store knows. Absent if it has saved
+            nothing.
         coupons_returned:
           type: integer
           minimum: 1
@@ -632,6 +637,11 @@ components:
             Refund of a sale, or of a package that the balance paid for: the part of `amount` that does not come back,
             because it was a bonus that expired or went back with its top-up. Absent if there is none.
         points_clawed_back: {$ref: '#/components/schemas/Points'}
+        saved:
+          $ref: '#/components/schemas/Minor'
+          description: >-
+            The customer ends a membership: what it has saved them, as far as this store knows. Absent if it has saved
+            nothing.
         coupons_returned:
           type: integer
           minimum: 1

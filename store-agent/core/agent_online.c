@@ -160,14 +160,18 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
 		return is_own ? CODE_OK : CODE_UNKNOWN_ORDER;
 	if (!is_own && !how->to_card)
 		return CODE_UNKNOWN_ORDER;
-	if (is_membership_by_gateway(of) && !how->to_card) /* the money returns to the payer */
-		return CODE_OK;
 	m = memberships_find(x->l->account->memberships, of, x->l->receipt_refunded);
+	/* Money that returns to the payer may be for days that have begun, but not for savings. */
+	if (is_membership_by_gateway(of) && !how->to_card)
+		return how->is_by_merchant || !how->has_amount ||
+				       how->amount <= membership_refund(&m, m.sold_on - 1) ?
+			       CODE_OK :
+			       CODE_REFUND_EXCEEDS_SALE;
 	if (how->has_amount && how->amount != membership_refund(&m, x->t->business_day)) {
 		x->facts->param = "amount";
 		x->facts->detail =
-			DETAIL("线上收银台只能按付费会员的剩余天数退款",
-			       "a lane for online refunds exactly a membership's days left");
+			DETAIL("线上收银台只能按付费会员的应退金额退款",
+			       "a lane for online refunds exactly what is due for a membership");
 		return CODE_BAD_VALUE;
 	}
 	return CODE_OK;

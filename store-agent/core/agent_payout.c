@@ -9,6 +9,7 @@
  *       if its store credit was cancelled        IC1   a manager's lane
  *   refund of a membership that goes on          EN5   a manager's lane
  *   refund or cancel of its days that are over   EN5   a manager's lane
+ *       or of what it has saved the member       EN31  a manager's lane
  *   cancel of a top-up                           IC3   for ten minutes its own lane, at a counter with
  *                                                      `manage`; otherwise the same as its refund
  *   cancel of store credit                       IC3   for ten minutes its own lane; otherwise the card
@@ -147,17 +148,18 @@ bool agent_is_gesture(const struct agent_case *x)
 	return !m.has_days_used && m.ends >= x->t->business_day;
 }
 
-/* Whether the entry pays back days of a membership that are over. A till can still cancel a sale whose
- * answer it has lost just before the day changed. */
+/* Whether the entry pays back days of a membership that are over, or its savings. A till can still cancel a
+ * sale whose answer it has lost just before the day changed. */
 static bool pays_used_days(const struct agent_case *x)
 {
 	const struct agent_loaded *l = x->l;
 	Trib__V1__MembershipFact m;
 
-	if (!x->e->refund->is_of_membership || x->c->is_for_online || is_own_and_recent(x))
+	if (!x->e->refund->is_of_membership || x->c->is_for_online)
 		return false;
 	m = memberships_find(l->account->memberships, l->receipt, l->receipt_refunded);
-	return x->e->refund->amount > membership_refund(&m, x->t->business_day - 1);
+	return x->e->refund->amount >
+	       membership_refund(&m, (is_own_and_recent(x) ? m.sold_on : x->t->business_day) - 1);
 }
 
 enum code agent_judge_sale_refund(const struct agent_case *x)

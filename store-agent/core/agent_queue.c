@@ -3,6 +3,7 @@
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/sold_names.h"
+#include "common/core/till/savings.h"
 #include "store-agent/core/agent_internal.h"
 
 /* ---- queuing ---- */
@@ -245,6 +246,10 @@ enum code agent_queue_sell(const struct agent_case *x, struct till_facts *facts)
 		return judge_shortage(x, code, facts);
 	if (code != CODE_OK)
 		return code;
+	/* The slip's price holds, even if the member has cancelled the membership that gave it. */
+	if (e->n_savings == 0 &&
+	    savings_of_sale(x->t, x->l->account->memberships, o->sale, &x->a->arena, e) < 0)
+		return CODE_INTERNAL;
 	/* So the till's own request is still a repeat of this order. */
 	agent_bytes_set(&e->has_fingerprint, &e->fingerprint, o->fingerprint,
 			AGENT_FINGERPRINT_BYTES);

@@ -96,21 +96,17 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 }
 
 /* Store credit for another store's membership is that store's debt, like a top-up there. HQ reports
- * with each membership whether its store takes top-ups. At ONLINE no employee decides, so the facts
- * must be new, and the card's `balance_max` holds too. */
+ * with each membership whether its store takes top-ups. At ONLINE no employee decides, so the card's
+ * `balance_max` holds too. */
 static enum code check_sellers_credit(const struct agent_case *x)
 {
 	const struct top_up_command credit = { .paid = refund_credited(x->e->refund),
 					       .is_collected = true };
 	const Trib__V1__MembershipFacts *f = x->l->account->memberships;
-	const struct agent_want *w = agent_want_find(x->a, x->c);
 	bool is_allowed = false;
 
-	if (w == NULL && agent_want_lots(x->a, x->c, x->l->account->id, x->out))
+	if (agent_want_lots(x->a, x->c, x->l->account->id, x->out))
 		return CODE_HQ_UNREACHABLE; /* the order is decided again after HQ's answer */
-	if (x->c->is_for_online && (w == NULL || w->verdict == AGENT_VERDICT_UNREACHED ||
-				    w->verdict == AGENT_VERDICT_BUSY))
-		return CODE_HQ_UNREACHABLE;
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++)
 		is_allowed |= f->sold[i]->node == x->l->receipt->node &&
 			      !f->sold[i]->forbids_top_ups;
@@ -215,6 +211,17 @@ static enum code refund_issued_lot(const struct agent_case *x)
 	return refund_in_full(x);
 }
 
+/* ONLINE serves no purchases, so only HQ can report a membership's savings to it (EN31). */
+static enum code require_new_facts(const struct agent_case *x)
+{
+	const struct agent_want *w = agent_want_find(x->a, x->c);
+
+	if (w != NULL && w->verdict != AGENT_VERDICT_UNREACHED && w->verdict != AGENT_VERDICT_BUSY)
+		return CODE_OK;
+	(void)agent_want_lots(x->a, x->c, x->l->account->id, x->out);
+	return CODE_HQ_UNREACHABLE;
+}
+
 enum code agent_refund(const struct agent_case *x)
 {
 	struct agent *a = x->a;
@@ -251,6 +258,8 @@ enum code agent_refund(const struct agent_case *x)
 	if (is_own && c->refund.seq != 0 && c->refund.incarnation > a->id.incarnation)
 		return CODE_UNKNOWN_ORDER;
 	code = refund_in_full(x);
+	if (code == CODE_OK && c->is_for_online && entry_membership(l->receipt) != NULL)
+		code = require_new_facts(x);
 	if (code == CODE_OK && c->refund.how.to_card)
 		code = check_credited(x);
 	return code;

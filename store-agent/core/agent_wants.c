@@ -281,6 +281,11 @@ enum code agent_want_judge_pin(struct agent *a, const struct agent_command *c,
 	return l->pin.is_set && c->pin == AGENT_PIN_ABSENT ? CODE_PIN_REQUIRED : code;
 }
 
+static bool is_undoing(const struct agent_command *c)
+{
+	return c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL;
+}
+
 bool agent_want_more(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		     const struct till_context *t, enum code code, const struct till_facts *facts,
 		     struct agent_effects *out)
@@ -290,7 +295,7 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 	if (code == CODE_OK && may_cancel_final_refund(c, l))
 		return agent_want_lots(a, c, l->account->id, out);
 	if (!want_of(a, c, l, t, code, facts, &want)) /* any want brings the memberships */
-		return c->verb == AGENT_VERB_REFUND && agent_want_memberships(a, c, l, out);
+		return is_undoing(c) && agent_want_memberships(a, c, l, out);
 	want.has_pin |= c->pin != AGENT_PIN_ABSENT && needs_pin(a, l, &want.need);
 	want.has_card = l->card.n == 1;
 	memcpy(want.card, l->card.id, ACCOUNT_ID_BYTES);
@@ -327,7 +332,7 @@ bool agent_want_totals(struct agent *a, const struct agent_command *c, const str
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 			    const struct agent_loaded *l, struct agent_effects *out)
 {
-	bool is_of_membership = c->verb == AGENT_VERB_REFUND ?
+	bool is_of_membership = is_undoing(c) ?
 					l->receipt != NULL && entry_membership(l->receipt) != NULL :
 					c->sale.membership != NULL || c->sale.is_check_in;
 

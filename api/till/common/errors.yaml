@@ -360,14 +360,14 @@ components:
             has been used.
         - zh: 充值款和退到卡上的钱只能在店长收银机上退还。请顾客带卡到店长收银机办理。
           en: Only a manager's till pays back a top-up or store credit. Refund it there, with the customer's card.
-        - zh: 按此金额退款不会终止付费会员，属于补偿，须在店长收银机上办理。如需终止，请按剩余天数退款。
+        - zh: 按此金额退款不会终止付费会员，属于补偿，须在店长收银机上办理。如需终止，请不填金额，按应退金额退款。
           en: >-
             The membership would go on after this amount, so only a manager's till may refund it. To end the membership,
-            refund its days left.
-        - zh: 该金额包含付费会员已经过去的天数，须在店长收银机上办理。本机可以按剩余天数退款。
+            refund what is due.
+        - zh: 该金额包含付费会员已经过去的天数或已享受的优惠，须在店长收银机上办理。本机可以不填金额，按应退金额退款。
           en: >-
-            This would pay back days of the membership that are over, so it needs a manager's till. This till may refund
-            the days left.
+            This would pay back days of the membership that are over, or what it has saved the member, so it needs a
+            manager's till. This till may refund what is due.
         - zh: 这是其他门店的小票，本机不能退出款项。请在店长收银机上退款，或退到卡上。
           en: >-
             This till may not pay out money for another store's sale. Refund it at the manager's till, or onto the card.

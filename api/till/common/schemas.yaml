@@ -273,6 +273,9 @@ components:
         import_txn: {type: string, description: What a transfer calls an imported one.}
         refund: {$ref: '#/components/schemas/Minor', description: What a refund without `amount` pays today.}
         points_clawed_back: {$ref: '#/components/schemas/Points', description: The points that this refund takes back.}
+        saved:
+          $ref: '#/components/schemas/Minor'
+          description: Its savings, if it has any. `refund` is at most the price less these.
 
     IncludedArticle:
       type: object

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/membership.h"
 #include "common/core/ledger/tier_status.h"
 #include "common/io/membership_json.h"
 #include "common/io/time_zone.h"
@@ -199,7 +200,10 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	char id[ACCOUNT_TEXT_BYTES];
 	static struct lot_record lots[ACCOUNT_MAX_SLICES];
 	struct balance here, total;
-	const Trib__V1__MembershipFacts *paid;
+	const Trib__V1__MembershipFacts *paid =
+		new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL;
+	int32_t day = agent_entry_day(s->agent, wall_ms, offset);
+	struct tier_list paid_tiers;
 	size_t n_lots;
 	bool has_card;
 
@@ -212,7 +216,8 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	if (a->cards.old_system[0] != '\0')
 		writer_key_string(w, "in_old_system", a->cards.old_system);
 	writer_key_string(w, "account_type", a->type);
-	answer_put_tiers(s, a->tier, &a->paid_tiers, w);
+	memberships_filter_tiers(paid, &a->paid_tiers, day, &paid_tiers);
+	answer_put_tiers(s, a->tier, &paid_tiers, w);
 	writer_key_string(w, "status", status_name(a->status, has_card));
 	answer_put_balance(w, "balance", &total);
 	writer_key_int(w, "points_owed", a->points_owed);
@@ -223,14 +228,12 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	writer_raw(w, "]");
 	put_lots(w, a);
 	n_lots = journal_read_lots(s->journal, a->id, lots, ACCOUNT_MAX_SLICES);
-	paid = new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL;
-	answer_put_packages(s, a, lots, n_lots, paid, agent_entry_day(s->agent, wall_ms, offset),
-			    w);
+	answer_put_packages(s, a, lots, n_lots, paid, day, w);
 	answer_put_coupons(a, agent_book_at(s->agent, wall_ms), agent_calendar_day(wall_ms, offset),
 			   w);
 	put_expired(lots, n_lots, w);
-	put_memberships(s, paid, agent_entry_day(s->agent, wall_ms, offset), w);
-	answer_put_included(s, a->id, paid, agent_entry_day(s->agent, wall_ms, offset), w);
+	put_memberships(s, paid, day, w);
+	answer_put_included(s, a->id, paid, day, w);
 	writer_key_time(w, "as_of", a->facts_as_of_ms != 0 ? a->facts_as_of_ms : wall_ms, offset);
 }
 

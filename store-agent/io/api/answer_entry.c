@@ -151,6 +151,8 @@ void answer_put_refund(const struct agent_append *x, struct json_writer *w)
 	answer_sum_effects(x->entry, TRIB__V1__UNIT__UNIT_USES, &coupons, &bonus);
 	if (coupons > 0)
 		writer_key_int(w, "coupons_returned", coupons);
+	if (b->saved > 0)
+		writer_key_int(w, "saved", b->saved);
 	writer_key_int(w, "rest", b->rest);
 	if (b->returned != NULL)
 		put_returned(b, w);

@@ -269,6 +269,15 @@ static bool names_account(const struct agent_command *c, const struct agent_load
 	return c->verb != AGENT_VERB_CANCEL && (c->card_no != NULL || c->account != NULL);
 }
 
+/* A plain sale or top-up reads none. */
+static bool needs_memberships(const struct agent_command *c, const struct account *a)
+{
+	if (c->verb == AGENT_VERB_SALE &&
+	    (c->sale.membership != NULL || c->sale.package.id != NULL))
+		return true;
+	return (c->verb == AGENT_VERB_SALE || c->verb == AGENT_VERB_TOP_UP) && a->paid_tiers.n > 0;
+}
+
 struct journal_loaded *journal_load(struct journal *j, const struct agent_command *c)
 {
 	struct journal_loaded *l = &j->loaded;
@@ -314,9 +323,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 	journal_load_history(j, c);
 	if (c->queue != QUEUE_ROLE_NONE || c->verb == AGENT_VERB_RETURN)
 		journal_load_queue(j, c);
-	if (c->verb == AGENT_VERB_SALE && l->core.has_account &&
-	    (c->sale.membership != NULL || c->sale.package.id != NULL ||
-	     j->account.paid_tiers.n > 0))
+	if (l->core.has_account && needs_memberships(c, &j->account))
 		j->account.memberships = journal_read_memberships(j, j->account.id);
 	if (c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL) {
 		journal_follow_merges(j);

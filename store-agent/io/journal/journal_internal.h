@@ -137,6 +137,11 @@
 	X(MEMBERSHIP_ENTRIES,                                                                      \
 	  "SELECT bytes FROM entry WHERE seq IN (SELECT seq FROM membership_entry "                \
 	  "WHERE account IN " JOURNAL_KIN " AND seq > ?2) ORDER BY seq")                           \
+	X(SAVING_PUT,                                                                              \
+	  "INSERT INTO saving (account, seq, of_node, of_incarnation, of_seq, amount) "            \
+	  "VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT DO UPDATE SET amount = amount + ?6")        \
+	X(SAVINGS, "SELECT of_node, of_incarnation, of_seq, sum(amount) FROM saving "              \
+		   "WHERE account IN " JOURNAL_KIN " AND seq > ?2 GROUP BY 1, 2, 3")               \
 	X(MEMBER_PUT, "INSERT INTO member (account, sealed, phone_index, last4_index) "            \
 		      "VALUES (?1, ?2, ?3, ?4) ON CONFLICT (account) DO UPDATE SET sealed = "      \
 		      "excluded.sealed, phone_index = excluded.phone_index, "                      \

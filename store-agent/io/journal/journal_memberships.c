@@ -30,13 +30,31 @@ int journal_put_membership_facts(struct journal *j, const Trib__V1__AccountFacts
 	return r;
 }
 
+static int put_savings(struct journal *j, const Trib__V1__Entry *e)
+{
+	int r = 0;
+
+	for (size_t i = 0; i < e->n_savings && r == 0; i++) {
+		sqlite3_stmt *st = journal_statement(j, JOURNAL_SAVING_PUT);
+
+		journal_bind_blob(st, 1, e->account.data, e->account.len);
+		journal_bind_int(st, 2, (int64_t)e->seq);
+		journal_bind_int(st, 3, e->savings[i]->node);
+		journal_bind_int(st, 4, e->savings[i]->incarnation);
+		journal_bind_int(st, 5, (int64_t)e->savings[i]->seq);
+		journal_bind_int(st, 6, e->savings[i]->amount);
+		r = journal_write(j, st);
+	}
+	return r;
+}
+
 int journal_put_membership_entry(struct journal *j, const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *refund = entry_refund(e);
 	sqlite3_stmt *st;
 
 	if (entry_membership(e) == NULL && (refund == NULL || !refund->is_of_membership))
-		return 0;
+		return put_savings(j, e);
 	st = journal_statement(j, JOURNAL_MEMBERSHIP_ENTRY_PUT);
 	journal_bind_blob(st, 1, e->account.data, e->account.len);
 	journal_bind_int(st, 2, (int64_t)e->seq);
@@ -58,6 +76,21 @@ static Trib__V1__MembershipFacts *read_facts(struct journal *j, const uint8_t *a
 	*ret_booked_seq = sqlite3_column_int64(st, 1);
 	journal_reset(st);
 	return f;
+}
+
+/* A regular may have hundreds of these after HQ's last facts, so SQL sums them. */
+static void add_savings(struct journal *j, const uint8_t *account, int64_t booked_seq,
+			Trib__V1__MembershipFacts *f)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_SAVINGS);
+
+	journal_bind_blob(st, 1, account, ACCOUNT_ID_BYTES);
+	journal_bind_int(st, 2, booked_seq);
+	while (journal_row(j, st))
+		memberships_add_saved(f, sqlite3_column_int(st, 0),
+				      (uint32_t)sqlite3_column_int(st, 1),
+				      (uint64_t)sqlite3_column_int64(st, 2),
+				      sqlite3_column_int64(st, 3));
 }
 
 const Trib__V1__MembershipFacts *journal_read_memberships(struct journal *j,
@@ -86,6 +119,8 @@ const Trib__V1__MembershipFacts *journal_read_memberships(struct journal *j,
 		if (e != NULL) /* what does not fit counts when HQ reports it */
 			(void)!memberships_fold(&all, e, j->store, &a);
 	}
+	if (all.n_sold > 0)
+		add_savings(j, account, booked_seq, &all);
 	memberships_queue(&all);
 	return all.n_sold > 0 || all.n_awards > 0 || all.n_packages > 0 ? &all : NULL;
 }

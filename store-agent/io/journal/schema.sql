@@ -245,6 +245,17 @@ CREATE TABLE membership_entry (
   PRIMARY KEY (account, seq)
 ) STRICT, WITHOUT ROWID;
 
+-- saving: what each entry adds to the savings of the membership that (of_node, of_incarnation, of_seq) has sold.
+CREATE TABLE saving (
+  account BLOB NOT NULL,
+  seq INTEGER NOT NULL,
+  of_node INTEGER NOT NULL,
+  of_incarnation INTEGER NOT NULL,
+  of_seq INTEGER NOT NULL,
+  amount INTEGER NOT NULL,
+  PRIMARY KEY (account, seq, of_node, of_incarnation, of_seq)
+) STRICT, WITHOUT ROWID;
+
 -- ---- value ----
 
 -- slice: what this node holds. unit: Trib.V1.Unit.
