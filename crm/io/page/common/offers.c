@@ -393,3 +393,12 @@ void offers_add_plans(struct page_request *r, const json_t *plans)
 	}
 	html(r, "</section>");
 }
+
+const char *offers_membership_refund_terms(const struct page_request *r)
+{
+	return tr(
+		r,
+		"退订后权益立即终止。退款时，已开始天数的费用与已享受的会员优惠（折扣和充值赠送金），按较高的一项扣除。",
+		"If you cancel, the benefits end at once. We keep the price of the days that have begun, or what the "
+		"membership has saved you in discounts and bonuses, whichever is more.");
+}

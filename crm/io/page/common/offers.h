@@ -62,4 +62,7 @@ void offers_add_terms_link(struct page_request *r, bool is_top_up);
 /* Add a line for each article that a period of this plan and tier includes. */
 void offers_add_included(struct page_request *r, const char *id, const char *tier);
 
+/* What a membership's cancellation pays (EN31), as static text in the request's language. */
+const char *offers_membership_refund_terms(const struct page_request *r);
+
 #endif

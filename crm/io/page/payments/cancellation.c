@@ -15,6 +15,7 @@
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/common/offers.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
 
@@ -61,7 +62,7 @@ static size_t add_items(struct page_request *r, json_t *items, size_t n)
 
 	json_array_foreach(items, i, item)
 	{
-		if (!is_package(item) && json_integer_value(json_object_get(item, "refund")) == 0)
+		if (!is_package(item) && page_int(item, "refund") + page_int(item, "saved") == 0)
 			continue;
 		if (n++ == 0)
 			html(r, "<section class=list>");
@@ -140,7 +141,8 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 {
 	struct html_number amount = html_count(quote, field);
 
-	if (strcmp(amount.text, "0") == 0) {
+	/* A membership whose savings have reached its price can still be ended. */
+	if (strcmp(amount.text, "0") == 0 && is_package(r->kept)) {
 		html(r, "<p class=note>%s</p>",
 		     tr(r, "已没有可退的金额。", "Nothing is left to refund."));
 	} else {
@@ -204,22 +206,24 @@ static void on_quote(void *ctx, const struct http_result *result)
 	} else {
 		int32_t first;
 		bool has_begun = date_parse(json_text(r->kept, "first_day"), &first) < 0 ||
-				 first <= time_zone_day(crm_wall_ms());
+				 first <= time_zone_day(crm_wall_ms()) ||
+				 page_int(quote, "saved") > 0;
 
 		add_refund(r, quote, "amount");
 		if (has_begun)
 			html_row(r, tr(r, "将失去的等级", "Tier that you lose"),
 				 json_text(r->kept, "tier_name"));
 		html_row(r, tr(r, "原有效期至", "Paid until"), json_text(r->kept, "last_day"));
+		if (page_int(quote, "saved") > 0)
+			html_row(r, tr(r, "已享受的会员优惠", "It has saved you"),
+				 html_yuan(quote, "saved").text);
 		html_row(r, tr(r, "扣回的积分", "Points that you lose"),
 			 html_count(quote, "points_clawed_back").text);
 		html(r, "</dl><p><small>%s</small></p></section>",
 		     !has_begun ?
 			     tr(r, "这一期尚未开始，退款后不再生效。您现在的等级不受影响。",
 				"This period has not begun, and now never will. Your present tier stays as it is.") :
-			     tr(r, "按尚未开始的天数退款。这张付费会员卡的权益最迟在今天结束。",
-				"You get back the price of the days that have not begun. This membership ends "
-				"today at the latest."));
+			     offers_membership_refund_terms(r));
 		show_offer(r, quote, "amount");
 	}
 	json_decref(quote);
@@ -287,13 +291,16 @@ static void on_cancelled(void *ctx, const struct http_result *result)
 		snprintf(text, sizeof(text),
 			 tr(r, "%s 已退入您的会员卡余额。", "%s has gone onto your card."),
 			 html_yuan(answer, "amount").text);
-		html_result(r, text);
+		html_result(r, page_int(answer, "amount") > 0 ?
+				       text :
+				       tr(r, "已退订，没有可退的金额。",
+					  "It is cancelled. Nothing was left to refund."));
 		page_reply(r, tr(r, "退款完成", "Cancelled"));
 	}
 	json_decref(answer);
 }
 
-/* HQ and ONLINE both answer a repeated call with the first result. */
+/* HQ and ONLINE both answer a repeated call with the first result. A till cannot name the amount 0. */
 static void cancel(struct page_request *r, const char *id, json_int_t amount, const char *token)
 {
 	char path[128 + ID_BYTES], order_no[32];
@@ -309,9 +316,10 @@ static void cancel(struct page_request *r, const char *id, json_int_t amount, co
 		refuse(r, &(struct http_result){ .status = 409 }, NULL);
 	else
 		page_call_store(r, "/v1/refunds", NULL,
-				json_pack("{s:s, s:{s:s}, s:I, s:s, s:s}", "order_no", order_no,
-					  "of", "txn", id, "amount", amount, "to", "stored_value",
-					  "reason", REASON),
+				json_pack("{s:s, s:{s:s}, s:o*, s:s, s:s}", "order_no", order_no,
+					  "of", "txn", id, "amount",
+					  amount > 0 ? json_integer(amount) : NULL, "to",
+					  "stored_value", "reason", REASON),
 				on_cancelled);
 }
 

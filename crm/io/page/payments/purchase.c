@@ -258,6 +258,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 			"You have already earned this tier or a higher one; Benefits shows when it ends. Until then, "
 			"paying may add nothing."));
 	add_period(r, answer);
+	html(r, "<p><small>%s</small></p>", offers_membership_refund_terms(r));
 	offers_add_terms_link(r, false);
 	for (int is_alipay = 0; is_alipay < 2 && code[0] == '\0'; is_alipay++) {
 		const char *gateway = is_alipay ? "alipay" : "wechat";
