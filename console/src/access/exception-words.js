@@ -27,9 +27,10 @@ const ADVICE = {
   spent_twice: LOSS,
   refunded_twice: LOSS,
   used_days_refunded: [
-    '门店退款时少算了已用天数，例如断网期间会员已在别处提前结束暂停。请向门店核实，并决定是否向顾客追回多退的金额。',
-    'The store counted too few days as used, for example because it was offline when a pause ended early. ' +
-      'Ask the store, and decide whether to claim the excess from the customer.',
+    '退款时少算了已用天数或已享优惠，例如会员在断网的门店享受过优惠，或断网期间已在别处提前结束暂停。' +
+      '请向门店核实，并决定是否向顾客追回多退的金额。',
+    'The refund counted too few days or savings, for example because a store was offline when it gave a discount, ' +
+      'or when a pause ended early. Ask the store, and decide whether to claim the excess from the customer.',
   ],
   entries_lost: [
     '这些记录只存在于已丢失的主机或原中继上。请与收银机自己的记录、总部的系统日志核对，并告知财务。',

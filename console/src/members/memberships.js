@@ -14,13 +14,14 @@ const columns = () => [
   { title: t('等级', 'Tier'), kind: 'text', minor: true, value: row => tierName(row.tier) },
   { title: t('起始日', 'From'), kind: 'text', value: row => row.first_day },
   { title: t('到期日', 'Until'), kind: 'text', value: row => row.last_day },
+  { title: t('已享优惠', 'Saved'), kind: 'money', minor: true, value: row => row.saved ?? 0 },
   { title: t('今日可退', 'Refund today'), kind: 'money', value: row => row.refund },
 ]
 
 const refundHint = memberships =>
   memberships.some(one => one.transferred)
     ? t('转入的付费会员只能由总部退款：点开该行的小票办理。', 'Only HQ refunds a transferred one: open its receipt.')
-    : t('任何门店都可以按剩余天数退款。', 'Any store can refund the days that are left.')
+    : t('任何门店都可以退款，已用天数与已享优惠按较高的一项扣除。', 'Any store refunds it, less the days used or the savings, whichever is more.')
 
 export const Memberships = ({ data: { account, memberships, paid_until: paidUntil } }) =>
   html`<section class="card memberships">

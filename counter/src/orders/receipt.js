@@ -213,10 +213,17 @@ function consequence() {
       'The membership goes on, and so does its renewal: this amount is a gesture, which needs a manager. ' +
         'To end it, choose "Cancel the membership".',
     )
+  const { saved } = opened.quote
+  if (saved && draft().amount === null)
+    return t(
+      `会员权益立即终止。会员已享受优惠 ${money(saved)}，与已开始天数的费用按较高的一项扣除。`,
+      `The benefits end at once. The refund keeps the ${money(saved)} that the member has saved, or the price of ` +
+        'the days that have begun, whichever is more.',
+    )
   return t(
-    '会员权益今天结束，其余积分保留。未另输金额时，只退尚未开始的天数，与原因无关。',
-    'The membership ends today, and other points stay. Unless you enter an amount, the days that have not begun ' +
-      'are refunded, whatever the cause.',
+    '会员权益立即终止，其余积分保留。未另输金额时，只退尚未开始的天数。',
+    'The benefits end at once, and other points stay. Unless you enter an amount, the days that have not begun ' +
+      'are refunded.',
   )
 }
 

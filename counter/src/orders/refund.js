@@ -108,14 +108,15 @@ export function comingQty(line) {
   return quoted ? quoted.qty : chosenQty(line)
 }
 
-/* A top-up's quote has the amounts of both causes, so its cause is not asked for. */
+/* The cause changes a membership's quote. A top-up's has the amounts of both causes. */
 export function request() {
-  const { txn, lines, amount, toCard } = draft()
+  const { txn, lines, amount, toCard, cause } = draft()
   return {
     of: { txn },
     lines: lines.length > 0 ? lines : undefined,
     amount: amount ?? undefined,
     to: toCard ? 'stored_value' : undefined,
+    cause: kindOf(opened.receipt) === 'membership' ? cause : undefined,
   }
 }
 
