@@ -21,6 +21,8 @@ class OrdersPage(PageCase):
                              "value": 2000},
                             {"id": "five", "group": "coupon", "type": "fixed", "value": 500,
                              "issue": {"days": 30, "code": "SPRING27"}}],
+             "prices": [*RULES.get("prices", []),
+                        {"id": "gold-price", "tiers": ["gold"], "type": "percentage", "value": 12}],
              "packages": [{"id": "cuts", "name": "十次剪发", "uses": 10, "list": 5000, "price": 40000}],
              "memberships": [{"id": "year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36500}]}
 
@@ -208,6 +210,28 @@ class OrdersPage(PageCase):
         page.see("Collect in cash", ".outcome")
         page.tap("Done")
         self.assertEqual([self.receipt(txn)["refunded"] for txn in (use, package, year)], [5000, 32000, 0])
+
+    def test_a_membership_s_refund_shows_its_savings_which_only_the_merchant_s_cause_pays_back(self):
+        page, card = self.page, self.member()
+        year = self.order("sales", card_no=card, membership="year", tenders=[{"type": "cash", "amount": 36500}])
+        cups = {"card_no": card, "lines": [{"sku": "CUP", "qty": 10000}]}
+        quote = self.manager.expect(200, "POST quotes", cups)
+        self.order("sales", **cups, tenders=[{"type": "cash", "amount": quote["payable"]}])
+        saved = next(x["amount"] for x in quote["discounts"] if x["rule"] == "gold-price")
+        page.tap("Orders")
+        page.wait_for(".day tbody")
+
+        self.open(year)
+        page.tap("Cancel the membership")
+        page.see(f"keeps the ¥{saved / 100:.2f} that the member has saved", ".receipt")
+        page.look("membership-refund")
+        page.press("F3")
+        page.see("¥364.0", ".receipt .charge")
+        page.press("F3")
+        self.confirm(f"¥{(36500 - saved) / 100:.2f}")
+        self.dismiss(f"¥{(36500 - saved) / 100:.2f}")
+
+        self.assertEqual(self.receipt(year)["refunded"], 36500 - saved)
 
     def test_an_imported_package_is_cancelled(self):
         page, card = self.page, self.number("62005550")

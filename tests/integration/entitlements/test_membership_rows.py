@@ -15,8 +15,8 @@ class Unearned(RowsCase):
     def test_the_days_that_have_not_begun_are_unearned_and_rounded_up(self):
         for day, refunded, fen in (("03-09", 0, 2500), ("03-10", 0, 2420), ("03-20", 0, 1613), ("04-08", 0, 81),
                                    ("04-09", 0, 0), ("03-20", 1612, 1), ("03-20", 1614, 0)):
-            self.assertEqual(self.call("trib.unearned", 2500, refunded, 31, "{[2027-03-10,2027-04-09]}", f"2027-{day}"),
-                             fen, (day, refunded))
+            self.assertEqual(self.call("trib.unearned", 2500, refunded, 31, "{[2027-03-10,2027-04-09]}", f"2027-{day}",
+                                       None), fen, (day, refunded))
 
     def test_a_period_is_unearned_until_the_day_before_its_last(self):
         self.refund_membership(1, self.day(0))

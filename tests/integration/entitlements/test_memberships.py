@@ -53,7 +53,9 @@ class MembershipsCase(DatedCase):
         self.chain.wait_booked()
 
         def view(account):
-            return account["tier"] or None, account["memberships"], account["paid_until"]
+            """HQ reports no further savings to a store once they have reached the price."""
+            periods = [{**m, "saved": m["refund"] and m.get("saved")} for m in account["memberships"]]
+            return account["tier"] or None, periods, account["paid_until"]
 
         def is_agreed():
             account = self.at_books(card)
@@ -71,6 +73,12 @@ class MembershipsCase(DatedCase):
 
     def tea(self, host, card):
         return self.call(host, "quotes", 200, card_no=card, lines=TEA)["payable"]
+
+    def shop(self, host, card, amount, pieces=1):
+        """Pay in cash for cakes that cost `amount` together. Gold takes a tenth off."""
+        lines = [{"sku": "cake", "qty": 1000 * pieces, "amount": amount}]
+        due = self.call(host, "quotes", 200, card_no=card, lines=lines)["payable"]
+        return self.order(host, "sales", card_no=card, lines=lines, tenders=[{"type": "cash", "amount": due}])
 
     def free(self, host, card):
         """The tiers whose own article costs nothing in a sale."""
@@ -275,7 +283,7 @@ class OneDay(MembershipsCase):
         self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2028-03-09"})
         self.assertEqual(self.in_month(sale, "2027-03")[2], str(112787 - 5000))
         self.assertEqual(self.refund(self.a, sale)["amount"], 119673 - 5000)
-        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-03-10"})
+        self.assertEqual(self.agreed(card, self.a, tier=None)["paid_until"], {})
 
     def test_gestures_and_cancels_in_the_selling_store_count_as_paid_out(self):
         def paid_out():
@@ -302,7 +310,7 @@ class OneDay(MembershipsCase):
 
         self.assertEqual([quote.get("membership_goes_on") for quote in quotes], [True, None])
         self.assertIn("would go on", refused["error"]["message"]["en"])
-        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-03-10"})
+        self.assertEqual(self.agreed(card, self.a, tier=None)["paid_until"], {})
 
     def test_a_day_that_an_offline_store_has_counted_as_used_stays_in_the_queue(self):
         card = self.new_card()
@@ -421,6 +429,175 @@ class OneDay(MembershipsCase):
         self.change(self.a, "replace", "support_needed", account=self.account(large), new_card_no=self.number())
 
 
+@pytest.mark.slow
+class Savings(MembershipsCase):
+    """EN31. The year costs 120000, of which its first day earns 327."""
+
+    def member(self, plan="gold-year"):
+        card = self.new_card()
+        return card, self.buy(self.a, card, plan)
+
+    def due(self, host, sale, **more):
+        self.chain.wait_booked()
+        return self.call(host, "refund-quotes", 200, of={"txn": sale["txn"]}, **more)["amount"]
+
+    def overpaid(self, sale):
+        """What the open exceptions about this sale's refund report."""
+        self.chain.wait_booked()
+        wait_queued(self.chain)
+        return self.chain.sql("SELECT evidence->>'overpaid' FROM trib.exception WHERE kind = 'used_days_refunded'"
+                              f" AND state = 'open' AND evidence->>'sale' = '{sale['txn']}'")
+
+    def test_a_cancellation_keeps_the_larger_of_the_days_and_the_savings_of_all_stores(self):
+        card, year = self.member()
+        self.shop(self.a, card, 3000)
+        small = self.due(self.a, year)
+        self.agreed(card, self.b, tier="gold")
+        self.shop(self.b, card, 500000)
+        by_merchant = self.due(self.a, year, cause="merchant")
+
+        refund = self.refund(self.a, year)
+
+        self.assertEqual((small, by_merchant), (119673, 119673))
+        self.assertEqual((refund["amount"], refund["saved"]), (120000 - 50300, 50300))
+        self.assertEqual(self.agreed(card, self.a, self.b, tier=None)["memberships"], [])
+        self.assertEqual((self.in_month(year, "2027-03")[2], self.overpaid(year)), ("0", []))
+
+    def test_an_offline_store_counts_its_own_discounts_and_bonuses_and_ends_the_tier_at_once(self):
+        card = self.new_card()
+
+        with self.chain.offline(self.a):
+            year = self.buy(self.a, card, "gold-year")
+            self.shop(self.a, card, 10000)
+            self.top_up(self.a, card, 90000)
+            refund = self.refund(self.a, year)
+            after = self.tea(self.a, card), self.seen(self.a, card)["tier"]
+
+        self.assertEqual(refund["amount"], 120000 - 1000 - 700)
+        self.assertEqual(after, (9900, None))
+
+    def test_a_store_that_goes_offline_knows_the_savings_of_other_stores_until_then(self):
+        card, year = self.member()
+        self.agreed(card, self.b, tier="gold")
+        self.shop(self.b, card, 500000)
+        self.chain.wait_at_rest()
+
+        with self.chain.offline(self.a):
+            self.assertEqual(self.refund(self.a, year)["amount"], 70000)
+
+    def test_a_discount_that_the_given_tier_brings_too_is_no_saving(self):
+        card, year = self.member()
+        self.chain.tribctl("tier", "set", self.account(card), "gold", "--until", "2027-12-31", *REASON)
+        self.chain.wait_at_rest()
+
+        self.shop(self.a, card, 500000)
+
+        self.assertEqual(self.due(self.a, year), 119673)
+
+    def test_refunds_take_savings_back_and_their_cancels_add_them_again(self):
+        card, year = self.member()
+        cakes, top_up = self.shop(self.a, card, 400000, 4), self.top_up(self.a, card, 90000)
+        self.wait_for(self.a)
+        dues = [self.due(self.a, year)]
+
+        one = self.refund(self.b, cakes, lines=[{"line": 1, "qty": 1000}])
+        dues.append(self.due(self.a, year))
+        self.call(self.b, f"orders/{one['order_no']}/cancel", 200, verb="refund")
+        dues.append(self.due(self.a, year))
+        self.refund(self.a, top_up, card_no=card)
+        dues.append(self.due(self.a, year))
+        self.hq(f"transactions/{cakes['txn']}/refund", 202, lines=[{"line": 1, "qty": 2000}])
+        dues.append(self.due(self.a, year))
+
+        self.assertEqual([120000 - due for due in dues], [40700, 30700, 40700, 40000, 20000])
+
+    def test_goods_that_come_back_after_the_cancellation_bring_the_rest_of_its_refund(self):
+        card, year = self.member()
+        cakes = self.shop(self.a, card, 500000)
+        self.refund(self.a, year)
+
+        self.refund(self.a, cakes)
+
+        self.assertEqual(self.agreed(card, self.a, tier=None)["memberships"], [])
+        self.assertEqual(self.refund(self.a, year)["amount"], 50000 - 327)
+
+    def test_a_refund_of_nothing_cancels_once_and_can_be_undone(self):
+        card, month = self.member("gold-month")
+        self.shop(self.a, card, 30000)
+        self.wait_for(self.a)
+
+        refund = self.refund(self.b, month)
+        ended = self.agreed(card, self.a, self.b, tier=None)["paid_until"], self.in_month(month, "2027-03")[2]
+        self.refund(self.b, month, "refund_exceeds_sale")
+        self.call(self.b, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
+
+        self.assertEqual((refund["amount"], ended), (0, ({}, "0")))
+        self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["paid_until"], {"gold": "2027-04-09"})
+
+    def test_only_a_manager_pays_savings_back_and_that_is_no_exception(self):
+        cashier, card = self.cashier(self.a), self.new_card()
+        year = self.buy(cashier, card, "gold-year")
+        self.agreed(card, self.b, tier="gold")
+        self.shop(self.b, card, 500000)
+        self.chain.wait_booked()
+
+        self.call(cashier, f"orders/{year['order_no']}/cancel", "forbidden", verb="sale")
+        for more in ({"cause": "merchant"}, {"amount": 119673}, {"amount": 70001}):
+            self.refund(cashier, year, "forbidden", **more)
+        gesture = self.call(self.a, "refund-quotes", 200, of={"txn": year["txn"]}, amount=70001)
+        self.refund(self.a, year, amount=119673)
+
+        self.assertEqual((gesture["membership_goes_on"], self.overpaid(year)), (True, []))
+
+    def test_savings_that_arrive_after_the_refund_open_an_exception(self):
+        (card, year), (other, mistake) = self.member(), self.member()
+        for one in card, other:
+            self.agreed(one, self.b, tier="gold")
+
+        with self.chain.offline(self.b):
+            cakes, _ = (self.shop(self.b, one, 500000) for one in (card, other))
+            self.refund(self.a, year)
+            self.call(self.a, f"orders/{mistake['order_no']}/cancel", 200, verb="sale")
+        opened = self.overpaid(year), self.overpaid(mistake)
+        self.refund(self.b, cakes)
+
+        self.assertEqual((opened, self.overpaid(year)), (([["49673"]], [["50000"]]), []))
+
+    def test_the_day_of_a_cancellation_stays_with_a_member_who_buys_again_and_its_savings_count_once(self):
+        card, first = self.member()
+        self.shop(self.a, card, 100000)
+        self.refund(self.a, first)
+
+        second = self.buy(self.a, card)
+        self.shop(self.a, card, 10000)
+
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-04-10"})
+        self.assertEqual(self.refund(self.a, second)["amount"], 2500 - 1000)
+        self.assertEqual(self.agreed(card, self.a, tier=None)["paid_until"], {})
+
+    def test_savings_follow_a_transfer(self):
+        (card, year), receiver = self.member(), self.new_card()
+        self.shop(self.a, card, 500000)
+        self.wait_for(self.a)
+
+        self.chain.tribctl("card", "transfer", self.account(card), year["txn"], "--into", self.account(receiver),
+                           *REASON)
+
+        received, = self.at_books(receiver)["memberships"]
+        self.assertEqual((received["saved"], received["refund"]), (50000, 70000))
+
+    def test_closing_an_account_keeps_the_discounts_but_not_a_bonus_that_it_voids(self):
+        card, year = self.member()
+        self.shop(self.a, card, 500000)
+        self.top_up(self.a, card, 90000)
+        self.chain.wait_at_rest()
+
+        closed = self.hq(f"accounts/{self.account(card)}/close", 202, cause="customer", expected_amount=160000,
+                         to="bank_card")
+
+        self.assertEqual((closed["outcome"]["amount"], self.overpaid(year)), (70000 + 90000, []))
+
+
 @pytest.mark.extended
 class Failures(MembershipsCase):
     def differences(self):
@@ -432,12 +609,14 @@ class Failures(MembershipsCase):
 
     def test_the_daily_proof_finds_each_change_of_a_memberships_rows(self):
         card = self.new_card()
-        refund = self.refund(self.a, self.buy(self.a, card))
+        sale = self.buy(self.a, card)
+        self.free(self.a, card)
+        refund = self.refund(self.a, sale, amount=2500)
         self.call(self.a, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
         self.take({"card_no": self.number(), "store": "0101", "principal": 100, "tier": "gold",
                    "tier_until": "2027-06-30"})
         self.chain.wait_booked()
-        tables = ("membership", "membership_refund", "membership_imported")
+        tables = ("membership", "membership_refund", "membership_imported", "membership_saving")
         self.chain.sql("; ".join(f"CREATE TABLE trib.saved_{x} AS TABLE trib.{x}" for x in tables))
         self.addCleanup(self.chain.sql, "; ".join(f"DROP TABLE trib.saved_{x}" for x in tables))
 
@@ -449,6 +628,9 @@ class Failures(MembershipsCase):
                        "DELETE FROM trib.membership_imported",
                        "UPDATE trib.membership_refund SET amount = 1 WHERE amount > 0",
                        "DELETE FROM trib.membership_refund WHERE amount < 0",
+                       "UPDATE trib.membership_refund SET saved = 1",
+                       "UPDATE trib.membership_saving SET amount = amount - 1",
+                       "UPDATE trib.membership_saving SET seq = seq + 1000",
                        "INSERT INTO trib.membership_refund SELECT store, incarnation, seq + 1000, business_day,"
                        " posting_day, store, incarnation, seq, paid, incarnation, seq + 1000 FROM trib.membership"):
             self.assertEqual(self.differences(), set())
@@ -460,9 +642,13 @@ class Failures(MembershipsCase):
             self.assertEqual(found, {"membership"}, change)
 
     def test_the_daily_proof_reads_only_the_refund_of_an_old_membership(self):
-        sale = self.buy(self.a, self.new_card())
+        card = self.new_card()
+        sale = self.buy(self.a, card)
+        self.free(self.a, card)
         self.chain.wait_booked()
         self.chain.tribctl("books", "check")
+        self.free(self.a, card)
+        self.chain.wait_booked()
         self.refund(self.b, sale)
         self.chain.wait_booked()
 
@@ -474,6 +660,8 @@ class Failures(MembershipsCase):
         card = self.new_card()
         dump = self.chain.dump()
         first, _ = self.buy(self.a, card), self.buy(self.a, card)
+        self.shop(self.a, card, 1000)
+        self.chain.wait_booked()
         self.refund(self.b, first)
         before = self.agreed(card, self.a, self.b, tier="gold")
         row = {"card_no": self.number(), "store": "0101", "principal": 100, "tier": "gold"}
@@ -487,7 +675,8 @@ class Failures(MembershipsCase):
         self.chain.wait_in_books()
 
         self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["memberships"], before["memberships"])
-        self.assertEqual([m["last_day"] for m in before["memberships"]], ["2027-03-10", "2027-04-09"])
+        self.assertEqual([(m["last_day"], m.get("saved")) for m in before["memberships"]],
+                         [("2027-03-10", 100), ("2027-04-09", None)])
         self.assertEqual(self.agreed(row["card_no"], self.a, tier="gold")["paid_until"], {"gold": "2027-06-30"})
 
     def test_a_lost_hosts_second_refund_costs_the_seller_nothing(self):
@@ -572,7 +761,7 @@ class Calendar(MembershipsCase):
                      self.agreed(card["d6"], a, b, tier="gold")["paid_until"]]
         offered, = self.seen(b, card["d7"])["memberships"]
         refund = self.refund(b, sales["d7"])
-        saw["d7"] = [offered, refund, self.agreed(card["d7"], a, b, tier="gold")["paid_until"]]
+        saw["d7"] = [offered, refund, self.agreed(card["d7"], a, b, tier=None)["paid_until"]]
         with self.chain.offline(b):
             self.call(b, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
             saw["d7"].append(self.seen(b, card["d7"])["paid_until"])
@@ -627,7 +816,7 @@ class Calendar(MembershipsCase):
 
         self.assertEqual((offered["refund"], offered["points_clawed_back"]), (1613, 17))
         self.assertEqual((refund["amount"], refund["points_clawed_back"]), (1613, 17))
-        self.assertEqual([until["gold"] for until in paid_until], ["2027-03-20", "2027-04-09", "2027-04-09"])
+        self.assertEqual([until["gold"] for until in paid_until], ["2027-03-19", "2027-04-09", "2027-04-09"])
 
     def test_d8_nothing_is_left_on_the_last_day(self):
         self.assertIn("name an amount", self.saw["d8"]["detail"])
@@ -727,7 +916,7 @@ class LateMerges(MembershipsCase):
 
 @pytest.mark.slow
 class RefundAndMerge(MembershipsCase):
-    def test_a_period_that_was_paused_before_keeps_the_day_of_its_refund(self):
+    def test_a_period_that_was_paused_before_keeps_the_days_before_its_refund(self):
         first, second, third = (self.new_card() for _ in range(3))
         self.buy(self.a, first)
         year = self.buy(self.b, second, "gold-year")
@@ -740,7 +929,7 @@ class RefundAndMerge(MembershipsCase):
         self.change(self.a, "merge", card_no=first, into_card_no=third)
 
         self.assertEqual(refund["amount"], 113443)
-        self.assertEqual(self.agreed(third, self.a, tier="gold")["paid_until"], {"gold": "2027-04-19"})
+        self.assertEqual(self.agreed(third, self.a, tier=None)["paid_until"], {"gold": "2027-04-18"})
 
 
 @pytest.mark.slow
@@ -901,7 +1090,7 @@ class LyingHost(HostileCase):
         store.header = {"rules_version": self.version}
         first = datetime.date(datetime.date.today().year + 2, 3, 1).toordinal() - datetime.date(1970, 1, 1).toordinal()
 
-        for n, (amount, days_used) in enumerate([(1, 0), (2420, 31), (2500, 31), (2500, None)]):
+        for n, (amount, days_used) in enumerate([(1, 0), (2339, 31), (2500, 31), (2500, None)]):
             store.open(f"7200{n}")
             seq = store.write(f"7200{n}", sale=m.Sale(
                 list_amount=2500, payable=2500, tenders=[m.Tender(type="cash", amount=2500)],
@@ -913,4 +1102,4 @@ class LyingHost(HostileCase):
         wait_queued(self.chain)
 
         self.assertEqual(self.chain.sql("SELECT last_day - first_day + 1 FROM trib.membership_now WHERE refunded > 0"
-                                        " ORDER BY seq"), [["31"], ["1"], ["0"], ["0"]])
+                                        " ORDER BY seq"), [["31"], ["2"], ["0"], ["0"]])

@@ -235,6 +235,13 @@ class Period:
         self.days, self.given_on = used, day
         return sale.period
 
+    def end_at_once(self, later):
+        """It loses the day of its refund, unless the member then has one of these later periods of its tier."""
+        if self.days_kept and self.last_day == self.ended_on and not any(
+                p.tier == self.tier and p.sold_on <= self.ended_on and not p.is_cancelled
+                and (p.days_kept is None or p.ended_on > self.ended_on) for p in later):
+            self.last_day = max((x for x in self.dates() if x < self.ended_on), default=self.begins_on - DAY)
+
     def place(self, free_from):
         """Give it its days. Returns the first day that is free afterwards. If the period has ended during a pause,
         the next one does not move back into that pause's past days."""
@@ -379,7 +386,10 @@ class Member:
                 begun = max(p.days_begun(day - DAY), p.sold_on < p.ended_on == day and p.days_kept or 0,
                             p.days if is_given and p.is_over else 0)
                 p.days_before_merge, p.merged_on = tuple(date for date in p.dates()[:begun] if date <= day), day
-        return enqueue(self.periods)
+        enqueue(self.periods)
+        for i, p in enumerate(self.periods):
+            p.end_at_once(self.periods[i + 1:])
+        return [p for p in self.periods if p.last_day >= p.first_day]
 
     def unfinished(self, day):
         return [p for p in self.queue() if p.last_day >= day]

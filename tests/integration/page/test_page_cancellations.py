@@ -16,7 +16,8 @@ class Cancellations(PageCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        publish(cls.chain, {**RULES, "tiers": [*RULES["tiers"], {"name": "vip"}]})
+        publish(cls.chain, {**RULES, "tiers": [*RULES["tiers"], {"name": "vip"}],
+                            "prices": [{"id": "gold-price", "tiers": ["gold"], "type": "percentage", "value": 10}]})
 
     def setUp(self):
         super().setUp()
@@ -97,6 +98,35 @@ class Cancellations(PageCase):
         wait_until(lambda: (self.account()["principal"], self.account()["points"]) == (
             before["principal"] + amount, before["points"] - points))
         self.assertNotIn(MEMBERSHIP, self.visitor.get("/cancellations").text)
+        self.check_books()
+
+    def shop(self, amount):
+        """Pay in cash. Returns the discount."""
+        cake = {"card_no": self.member["card_no"], "lines": [{"sku": "cake", "qty": 1000, "amount": amount}]}
+        due = self.chain.till("0101", "POST", "/v1/quotes", cake)[2]["payable"]
+        self.till("/v1/sales", {**cake, "tenders": [{"type": "cash", "amount": due}]})
+        self.chain.wait_booked()
+        return amount - due
+
+    def test_a_membership_s_refund_keeps_its_savings_and_its_prices_end_at_once(self):
+        early, saved = self.offer(MEMBERSHIP), self.shop(300000)
+
+        refused, offer = self.confirm(early), self.offer(MEMBERSHIP)
+        result = self.confirm(offer)
+        self.chain.wait_at_rest()
+
+        self.assertIn("The refund has changed", refused.error)
+        self.assertRegex(offer.text, "Refund ¥65.00 .* It has saved you ¥300.00 .* the benefits end at once")
+        self.assertIn("¥65.00 has gone onto your card", result.text)
+        self.assertEqual((saved, self.shop(300000)), (30000, 0))
+
+    def test_a_membership_that_has_saved_its_price_is_cancelled_for_nothing(self):
+        self.shop(400000)
+
+        result = self.confirm(self.offer(MEMBERSHIP))
+
+        self.assertIn("Nothing was left to refund", result.text)
+        wait_until(lambda: self.account()["memberships"] == [])
         self.check_books()
 
     def test_the_store_credit_is_the_sellers_debt_and_counts_for_its_cashier(self):
