@@ -129,6 +129,10 @@ static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
  * lost. Expect a quarantine for their accounts, whose other entries may build on them (MD4, MD9). */
 void hq_unverify_lost(const struct hq *h, uint32_t stream);
 
+/* hq_incarnations.c: the same if the host was fenced while a relay still reported its entries, and a
+ * new report lacks them. n_unbooked_before is recovery_unbooked() before that report. */
+void hq_unverify_withdrawn(const struct hq *h, uint32_t stream, uint64_t n_unbooked_before);
+
 /* hq_incarnations.c: end an incarnation, close its store, and release what it held of an account. */
 void hq_write_fence(struct hq *h, struct hq_op *op);
 void hq_write_close(struct hq *h, size_t store, size_t successor_store);

@@ -115,19 +115,30 @@ static void put_notes(struct hq *h, const struct hq_op *op)
 	}
 }
 
-void hq_unverify_lost(const struct hq *h, uint32_t stream)
+/* Only entries that were booked before the restore count, because no other store knew of later ones. */
+static void unverify_unreported(const struct hq *h, uint32_t stream)
 {
 	const struct stream_row *row = &h->t->streams[stream];
 	uint64_t seq = row->t->n_entries + recovery_unbooked(h->recovery, stream);
 
-	if (!recovery_is_offline(h->recovery, stream))
-		return;
 	while (++seq <= row->host->agent->booked_seq && seq <= row->host->t->n_entries) {
 		const Trib__V1__Entry *e = row->host->t->entries[seq].entry;
 
 		if (e->has_account && e->body_case != TRIB__V1__ENTRY__BODY_RECALL_REFUSED)
 			fault_unverify(h->w, world_customer(h->w, e));
 	}
+}
+
+void hq_unverify_lost(const struct hq *h, uint32_t stream)
+{
+	if (recovery_is_offline(h->recovery, stream))
+		unverify_unreported(h, stream);
+}
+
+void hq_unverify_withdrawn(const struct hq *h, uint32_t stream, uint64_t n_unbooked_before)
+{
+	if (hq_is_fenced(h, stream) && recovery_unbooked(h->recovery, stream) < n_unbooked_before)
+		unverify_unreported(h, stream);
 }
 
 void hq_write_fence(struct hq *h, struct hq_op *op)

@@ -178,6 +178,7 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 						  down_seq,         m->ends.spooled_seq,
 						  m->ends.host_seq, m->ends.pruned_seq,
 						  m->is_of_host };
+	uint64_t n_unbooked = recovery_unbooked(h->recovery, m->stream);
 
 	x->is_answered = true;
 	if (m->batch.n > 0 || !m->is_of_host)
@@ -185,6 +186,7 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 	x->down_seq = reported.down_seq;
 	x->pruned_seq = reported.pruned_seq;
 	recovery_on_report(h->recovery, m->stream, &reported, h->w->now_ms);
+	hq_unverify_withdrawn(h, m->stream, n_unbooked);
 	if (h->recovery->state == RECOVERY_ASKING && m->peer.seq > l->up.durable.seq)
 		notice(h);
 	if (!is_abandoned && m->batch.first_seq == l->down.end_seq + 1 &&

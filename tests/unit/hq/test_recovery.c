@@ -591,6 +591,26 @@ static void hq_waits_for_entries_that_a_restarted_relay_has_forgotten(void **sta
 	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
 }
 
+/* An operator who replaces a host gives up on it, whether its relay notices the lost link before that or after. */
+static void hq_waits_for_a_fenced_hosts_entries_only_while_a_relay_reports_them(void **state)
+{
+	const struct recovery_report online = { .is_home = true,
+						.is_complete = true,
+						.host_seq = 5 };
+	const struct recovery_report offline = { .is_home = true };
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_RECOVERING, 1);
+	for (uint32_t i = 0; i < ingest_n_streams(f->g); i++)
+		report(i, 0);
+	recovery_on_report(&recovery, 0, &online, now_ms);
+	ingest_set_incarnation_state(f->g, 0, INCARNATION_ENDING);
+	assert_int_equal(after_an_hour(0), RECOVERY_RECOVERING);
+
+	recovery_on_report(&recovery, 0, &offline, now_ms);
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+}
+
 static void a_refused_entry_waits_for_reported_ones_but_not_for_ever(void **state)
 {
 	start(*state, RECOVERY_ASKING, 1);
@@ -672,6 +692,7 @@ int main(void)
 		T(only_the_host_opens_a_log_of_which_a_former_relay_has_pruned_more),
 		T(a_relay_answers_for_its_fenced_host_also_in_books_that_were_restored),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
+		T(hq_waits_for_a_fenced_hosts_entries_only_while_a_relay_reports_them),
 		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
 		T(covered_messages_are_awaited_briefly_while_other_logs_grow),
 		T(a_liar_cannot_outlast_an_override),
