@@ -60,12 +60,13 @@ const Sum = ({ name, fen, kind = '' }) => html`<div class=${kind}>
   <dd>${money(fen)}</dd>
 </div>`
 
+/* HQ's pages leave out cancelled orders, and count HQ's refunds too. So these sums have other names than there. */
 function sumRows({ sales, top_ups: topUps, refunds, received }) {
   const named = (zh, en, of) => t(`${zh} · ${count(of.count)} 笔`, `${en} · ${count(of.count)}`)
   return [
-    [named('消费', 'Sales', sales), sales.amount],
-    [named('充值', 'Top-ups', topUps), topUps.amount],
-    [named('退款', 'Refunds', refunds), -refunds.amount],
+    [named('消费（含已撤销）', 'Sales before cancels', sales), sales.amount],
+    [named('充值（含已撤销）', 'Top-ups before cancels', topUps), topUps.amount],
+    [named('退款和撤销', 'Refunds and cancels', refunds), -refunds.amount],
     [t('实收（不含储值卡）', 'Money received'), received, 'received'],
   ]
 }
