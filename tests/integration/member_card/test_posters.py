@@ -50,18 +50,18 @@ class Posters(PaymentCase, MemberCodes):
         visitor.post("/code", code=self.ask_code(visitor, phone))
         return visitor, phone, visitor.get("/register")
 
-    def register(self, visitor, store):
-        return visitor.post("/register", name="王小明", pin=PIN, pin_again=PIN, store=store)
+    def register(self, visitor, store, **more):
+        return visitor.post("/register", name="王小明", pin=PIN, pin_again=PIN, store=store, **more)
 
     def found_in(self, store, phone):
         answer = self.chain.till(store, "POST", "/v1/cards/search", {"phone_last4": phone[-4:]})[2]
         return [found["account"] for found in answer["accounts"]]
 
-    def join_and_top_up(self):
+    def join_and_top_up(self, **fields):
         """Join by A's poster, and pay ¥600 online. Returns (visitor, member, the payment's number)."""
         visitor, phone, form = self.scan(A)
         self.assertEqual(preset(form), [A])
-        self.assertIsNone(self.register(visitor, A).error)
+        self.assertIsNone(self.register(visitor, A, **fields).error)
         account, = wait_until(lambda: self.found_in(A, phone), what="the member in A")
         number = self.credited(visitor, 600)
         wait_until(lambda: self.chain.sql(
@@ -126,6 +126,15 @@ class Posters(PaymentCase, MemberCodes):
             typed_once = self.sell(self.code_of(account), 30000, pin=PIN)
 
         self.assertEqual((never_typed, typed_once), ("pin_unavailable", "sold"))
+
+    def test_a_member_who_agrees_at_registration_pays_offline_without_the_pin_up_to_the_limit(self):
+        visitor = self.join_and_top_up(**{"pass": "yes"})[0]
+        code = re.search(r'data-code="(\d+)"', visitor.get("/").html)[1]
+
+        with self.chain.offline(self.chain.store(A)):
+            results = [self.sell(code, amount) for amount in (20001, 20000)]
+
+        self.assertEqual(results, ["pin_required", "sold"])
 
     def test_a_member_who_declines_paying_without_the_pin_is_told_of_it_when_the_pin_cannot_be_checked(self):
         visitor, member, _ = self.join_and_top_up()

@@ -143,6 +143,7 @@ class CounterPayments(PageCase):
         page.press(" ")
         self.end_top_up()
 
+    @pytest.mark.slow
     def test_recorded_money_is_shown_apart_from_collected_money(self):
         page = self.page
         page.click("Shift")
