@@ -64,9 +64,9 @@ const Sum = ({ name, fen, kind = '' }) => html`<div class=${kind}>
 function sumRows({ sales, top_ups: topUps, refunds, received }) {
   const named = (zh, en, of) => t(`${zh} · ${count(of.count)} 笔`, `${en} · ${count(of.count)}`)
   return [
-    [named('消费（含已撤销）', 'Sales before cancels', sales), sales.amount],
-    [named('充值（含已撤销）', 'Top-ups before cancels', topUps), topUps.amount],
-    [named('退款和撤销', 'Refunds and cancels', refunds), -refunds.amount],
+    [named('消费（含撤销）', 'All sales', sales), sales.amount],
+    [named('充值（含撤销）', 'All top-ups', topUps), topUps.amount],
+    [named('退款和撤销', 'Refunds, cancels', refunds), -refunds.amount],
     [t('实收（不含储值卡）', 'Money received'), received, 'received'],
   ]
 }

@@ -564,7 +564,7 @@ class OrdersPage(PageCase):
         page.press("0", "Enter")
         page.see("Open shift", ".drawer")
 
-        self.assertRegex(day, "Sales before cancels .* Top-ups before cancels .* Refunds and cancels ")
+        self.assertRegex(day, "All sales .* All top-ups .* Refunds, cancels ")
         self.assertIn("Bank card ¥20.00 Sales ¥40.00 Refunds −¥20.00", day)
         self.assertIn("Bank card −¥20.00 Refunds −¥20.00", slip)
 
