@@ -155,12 +155,17 @@ json_t *memberships_json(const Trib__V1__MembershipFacts *f, const Trib__V1__Rul
 		xcheck(json_pack("{s:o, s:o}", "memberships", list, "paid_until", paid_until));
 
 	for (size_t i = 0; i < f->n_sold; i++) {
-		if (!memberships_is_listed(f, i, today))
+		bool is_listed = memberships_is_listed(f, i, today);
+
+		/* Of a cancelled period, more is due if discounted goods have come back since. */
+		if (!is_listed &&
+		    (f->sold[i]->saved_at_refund == 0 || membership_refund(f->sold[i], today) == 0))
 			continue;
 		if (json_array_size(list) < MEMBERSHIPS_LISTED &&
 		    json_array_append_new(list, sold_json(f->sold[i], rules, today)) != 0)
 			abort();
-		add_tier(paid_until, f, f->sold[i]->membership->tier, today);
+		if (is_listed)
+			add_tier(paid_until, f, f->sold[i]->membership->tier, today);
 	}
 	for (size_t i = 0; i < f->n_awards; i++)
 		add_tier(paid_until, f, f->awards[i]->tier, today);

@@ -357,11 +357,6 @@ int payout_refund_lot(const struct account *pool, const struct lot_record *recor
 	return 0;
 }
 
-static int64_t lot_of_top_up(const Trib__V1__Entry *e)
-{
-	return lot_id(e->node, e->incarnation, e->seq);
-}
-
 static int add_lot(struct payout *p, const struct lot_record *record, const Trib__V1__Entry *top_up,
 		   const struct buyer *buyer)
 {
@@ -372,9 +367,11 @@ static int add_lot(struct payout *p, const struct lot_record *record, const Trib
 
 	if (r == 0)
 		r = redirect(p, top_up, buyer, &e);
-	for (size_t i = 0; i < p->n_with_savings && r == 0; i++) {
-		if (lot_of_top_up(p->with_savings[i]) == record->lot && record->refunds == 0)
-			r = savings_take_back(p->with_savings[i], &p->arena, &e);
+	for (size_t i = 0; i < p->n_savings_back; i++) {
+		if (p->savings_back[i].lot == record->lot) {
+			e.n_savings = p->savings_back[i].n;
+			e.savings = p->savings_back[i].list;
+		}
 	}
 	if (r < 0)
 		return r;
@@ -395,20 +392,24 @@ static bool is_due(const struct payout *p, const struct lot_record *x)
 
 int payout_note_savings(struct payout *p, const Trib__V1__Entry *top_up)
 {
-	const struct lot_record *record =
-		lot_records_find(p->records, p->n_records, lot_of_top_up(top_up));
+	int64_t lot = lot_id(top_up->node, top_up->incarnation, top_up->seq);
+	const struct lot_record *record = lot_records_find(p->records, p->n_records, lot);
+	const struct paid_by_balance paid = { .lots.today = p->day };
+	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	int r;
 
 	if (record == NULL || record->refunds > 0 || !is_due(p, record))
 		return 0;
-	if (p->n_with_savings == PAYOUT_MAX_ENTRIES)
+	if (p->n_savings_back == PAYOUT_MAX_ENTRIES)
 		return ERR_FULL;
-	p->with_savings[p->n_with_savings++] = top_up;
-	for (size_t i = 0; i < top_up->n_savings; i++) {
-		const Trib__V1__Saving *x = top_up->savings[i];
-
-		memberships_add_saved(p->pool.memberships, x->node, x->incarnation, x->seq,
-				      -x->amount);
-	}
+	r = payout_refund_lot(&p->pool, record, &paid, p->is_by_merchant, &p->tender, &p->arena,
+			      &e);
+	if (r == 0)
+		r = savings_take_back(top_up, &p->arena, &e);
+	if (r < 0)
+		return r;
+	p->savings_back[p->n_savings_back++] = (struct savings_back){ lot, e.n_savings, e.savings };
+	savings_add(&e, p->pool.memberships);
 	return 0;
 }
 

@@ -68,6 +68,13 @@ struct payout_sums {
 	int64_t expired_principal; /* not paid, unless a user revives it first */
 };
 
+/* The savings that the refund of a lot will take back. They are in the arena. */
+struct savings_back {
+	int64_t lot;
+	size_t n;
+	Trib__V1__Saving **list;
+};
+
 struct payout {
 	struct account pool; /* loses what the entries take */
 	/* Borrowed: one for each lot of value, with its `issue`, and space for one for each received purchase. */
@@ -77,9 +84,8 @@ struct payout {
 	const Trib__V1__Entry *top_ups[PAYOUT_MAX_ENTRIES];
 	const struct buyer *buyers[PAYOUT_MAX_ENTRIES]; /* of these */
 	size_t n_top_ups;
-	/* The top-ups whose refunds take savings back; borrowed. */
-	const Trib__V1__Entry *with_savings[PAYOUT_MAX_ENTRIES];
-	size_t n_with_savings;
+	struct savings_back savings_back[PAYOUT_MAX_ENTRIES];
+	size_t n_savings_back;
 	int64_t only_lot; /* 0: all lots are refunded */
 	int32_t day; /* the last one of the memberships; bonus that returns may have expired by then */
 	uint64_t decision_no; /* this and the time are those of the first entry's decision */
@@ -103,7 +109,8 @@ static inline int64_t payout_amount(const struct payout_sums *s)
 /* Call the next four in this order. Each returns ERR_FULL if there are too many lots, or ERR_INVALID if the
  * books do not fit together. */
 
-/* Note a top-up that has savings. If its lot is refunded, its bonus no longer lowers a membership's refund. */
+/* Note a top-up that has savings. If its lot is refunded, the bonus that is voided no longer lowers a
+ * membership's refund. */
 int MUST_CHECK payout_note_savings(struct payout *p, const Trib__V1__Entry *top_up);
 
 /* Refund what is due for a membership's sale, which this changes. ERR_NOT_FOUND: nothing is due. */

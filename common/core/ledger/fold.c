@@ -8,6 +8,7 @@
 #include "common/core/ledger/folding.h"
 #include "common/core/ledger/items.h"
 #include "common/core/money.h"
+#include "common/core/pricing/share.h"
 
 static int merge(struct folding *f, const struct posting *p)
 {
@@ -320,6 +321,18 @@ const struct entry_kind kind_granted = { .moves_value = true, .fold = fold_moved
 
 const struct entry_kind kind_period_closed = { 0 };
 
+/* Whether a sale's discounts, or a top-up's bonus, are at least `saved`. Their bounds are not checked yet. */
+static bool covers_savings(const Trib__V1__Entry *e, int64_t saved)
+{
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
+		return e->sale->payable >= 0 && e->sale->list_amount >= saved &&
+		       e->sale->list_amount - saved >= e->sale->payable;
+	for (size_t i = 0; e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && i < e->top_up->n_gives;
+	     i++)
+		saved -= most(least(e->top_up->gives[i]->bonus, saved), 0);
+	return e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP || saved == 0;
+}
+
 /* Only a purchase adds savings, only a refund takes them back, and a reversal adds them again (EN31). */
 static bool are_savings_valid(const Trib__V1__Entry *e)
 {
@@ -328,6 +341,7 @@ static bool are_savings_valid(const Trib__V1__Entry *e)
 	bool adds = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
 		    e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ||
 		    e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
+	int64_t sum = 0;
 
 	if (!e->has_account || (!is_refund && !adds) || e->n_savings > ENTRY_MAX_EFFECTS)
 		return false;
@@ -337,8 +351,9 @@ static bool are_savings_valid(const Trib__V1__Entry *e)
 		if (x->node < 1 || x->node > NODE_MAX || x->incarnation > INCARNATION_MAX ||
 		    x->seq > LOT_SEQ_MAX || !is_delta(x->amount) || (x->amount < 0) != is_refund)
 			return false;
+		sum += x->amount;
 	}
-	return true;
+	return covers_savings(e, sum);
 }
 
 static int fold_kind(struct folding *f)

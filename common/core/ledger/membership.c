@@ -190,8 +190,8 @@ static int64_t days_kept(const Trib__V1__MembershipFact *m)
 	if (m->refunded >= m->paid)
 		return least(m->days_used, membership_days_used(m, m->ended_on - 1));
 	begun = least(m->days_used, membership_days_used(m, m->ended_on));
-	if (m->refunded + m->saved_at_refund >= m->paid)
-		return begun;
+	if (m->saved_at_refund > mul_div_down(m->paid, least(m->days_used, days), days))
+		return begun; /* it has charged for the savings, and not for days */
 	return most(begun, days - mul_div_down(days, m->refunded, m->paid));
 }
 
@@ -208,6 +208,13 @@ static int32_t last_taken_day(const Trib__V1__MembershipFact *m)
 	return membership_has_days(m) ? m->ends : MEMBERSHIP_NO_DAY;
 }
 
+/* Whether `next` was sold after the refund of m, to begin on that same day. */
+static bool replaces(const Trib__V1__MembershipFact *next, const Trib__V1__MembershipFact *m)
+{
+	return m->has_days_used && m->ends == m->ended_on && next->sold_on == m->ended_on &&
+	       next->membership->first_day == m->ended_on;
+}
+
 /* The first day that f->sold[i] can have in the queue. Those before it have their days. */
 static int32_t first_free_day(const Trib__V1__MembershipFacts *f, size_t i)
 {
@@ -217,7 +224,7 @@ static int32_t first_free_day(const Trib__V1__MembershipFacts *f, size_t i)
 	if (m->has_follows)
 		day = most(day, (int64_t)m->follows + 1);
 	while (i-- > 0) {
-		if (is_of_tier(f->sold[i], m->membership->tier))
+		if (is_of_tier(f->sold[i], m->membership->tier) && !replaces(m, f->sold[i]))
 			day = most(day, (int64_t)last_taken_day(f->sold[i]) + 1);
 	}
 	return (int32_t)least(day, MEMBERSHIP_LAST_DAY);
@@ -258,7 +265,7 @@ static void enqueue_all(Trib__V1__MembershipFacts *f)
 	}
 }
 
-/* Whether the member had a later period of the tier at the end of the day on which f->sold[i] was refunded. */
+/* Whether a later period of the tier waits for the end of the day on which f->sold[i] was refunded. */
 static bool is_followed(const Trib__V1__MembershipFacts *f, size_t i)
 {
 	const Trib__V1__MembershipFact *m = f->sold[i];
@@ -268,7 +275,7 @@ static bool is_followed(const Trib__V1__MembershipFacts *f, size_t i)
 
 		if (is_of_tier(next, m->membership->tier) && !is_cancelled(next) &&
 		    !(next->has_days_used && next->ended_on <= m->ended_on))
-			return true;
+			return !replaces(next, m);
 	}
 	return false;
 }
@@ -477,8 +484,8 @@ static bool is_refunded_on(const Trib__V1__MembershipFact *m, int32_t day)
 	return is_cancelled(m) || (m->has_days_used && (m->ends <= m->ended_on || m->ends < day));
 }
 
-/* A period that begins tomorrow counts too. It may follow one that was refunded today, and another store may be
- * in tomorrow already. */
+/* A period counts before it begins if it follows a refunded one, or begins tomorrow. Another store may be in
+ * tomorrow already. */
 const Trib__V1__MembershipFact *memberships_in_use(const Trib__V1__MembershipFacts *f,
 						   const char *tier, int32_t day)
 {
@@ -487,12 +494,16 @@ const Trib__V1__MembershipFact *memberships_in_use(const Trib__V1__MembershipFac
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
 		const Trib__V1__MembershipFact *m = f->sold[i];
 
-		if (!is_of_tier(m, tier) || m->begins - 1 > day)
+		if (!is_of_tier(m, tier) ||
+		    m->begins - 1 > (refunded != NULL ? most(day, refunded->ends) : day))
 			continue;
-		if (!is_refunded_on(m, day) && membership_has_days(m) && m->ends >= day)
+		if (is_refunded_on(m, day))
+			refunded = nth_day(m, days_extended(m)) >= day ? m : refunded;
+		else if (membership_has_days(m) && m->ends >= day)
 			return m;
-		if (is_refunded_on(m, day) && nth_day(m, days_extended(m)) >= day)
-			refunded = m;
+		else if (membership_has_days(m))
+			refunded =
+				NULL; /* the tier has outlasted that refund, so only HQ ends it (ST1) */
 	}
 	return refunded;
 }

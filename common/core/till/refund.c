@@ -167,7 +167,8 @@ static enum code take_days_back(const struct till_context *t, const struct accou
 		body->has_days_used = 1;
 		body->days_used = membership_days_used(&m, t->business_day);
 	}
-	body->has_saved = !cmd.is_by_merchant && (cmd.is_cancel || body->has_days_used);
+	body->has_saved = !cmd.is_by_merchant &&
+			  (cmd.is_cancel || body->has_days_used || m.has_days_used);
 	body->saved = body->has_saved ? m.saved : 0;
 	return c;
 }

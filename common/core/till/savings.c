@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/core/ledger/membership.h"
+#include "common/core/ledger/sold.h"
 #include "common/core/pricing/share.h"
 
 /* The tiers at which an order was priced, and the periods that gave the paid ones. */
@@ -28,17 +29,25 @@ static int append(const Trib__V1__Saving *x, struct arena *a, Trib__V1__Entry *e
 	return e->savings[e->n_savings++] != NULL ? 0 : ERR_FULL;
 }
 
-/* The period without which the rule would not have applied, or NULL. */
+/* The period without which the rule would not have applied, or NULL. Of several, it is the one that was sold first. */
 static const Trib__V1__MembershipFact *needed_by(const struct till_context *t,
 						 const struct member *m, const char *rule)
 {
+	const Trib__V1__MembershipFact *first = NULL;
+
 	if (t->book == NULL || rule_book_names_tier(t->book, rule, m->earned))
 		return NULL;
-	for (size_t i = 0; i < m->n_paid; i++) {
-		if (rule_book_names_tier(t->book, rule, m->paid[i]))
-			return memberships_in_use(m->periods, m->paid[i], t->business_day);
+	for (size_t i = 0; m->periods != NULL && i < m->periods->n_sold && first == NULL; i++) {
+		const Trib__V1__MembershipFact *x = m->periods->sold[i];
+
+		for (size_t k = 0; k < m->n_paid; k++) {
+			if (strcmp(m->paid[k], x->membership->tier) == 0 &&
+			    x == memberships_in_use(m->periods, m->paid[k], t->business_day) &&
+			    rule_book_names_tier(t->book, rule, m->paid[k]))
+				first = x;
+		}
 	}
-	return NULL;
+	return first;
 }
 
 static int add_given(const struct till_context *t, const struct member *m, char *rule,
@@ -82,26 +91,61 @@ int savings_of_top_up(const struct till_context *t, const Trib__V1__MembershipFa
 	return r;
 }
 
-static int64_t discount_back(const Trib__V1__Refund *refund, const char *rule)
+/* How much of the rule's discount lies on the pieces or the money that are `back`, which may be NULL. */
+static int64_t discount_back(const Trib__V1__Sale *sale, const char *rule,
+			     const Trib__V1__Returned *back)
 {
-	for (size_t i = 0; i < refund->n_discounts; i++) {
-		if (strcmp(refund->discounts[i]->rule, rule) == 0)
-			return refund->discounts[i]->amount;
+	int64_t sum = 0;
+	struct sold s;
+
+	sold_init(&s, sale);
+	for (size_t i = 0; back != NULL && i < sale->n_discounts; i++) {
+		const Trib__V1__Discount *d = sale->discounts[i];
+
+		for (size_t k = 0; k < d->n_lines && strcmp(d->rule, rule) == 0; k++) {
+			const struct sold_line *l = &s.lines[d->lines[k]];
+			int64_t off = d->line_amounts[k];
+
+			sum += most(pricing_part_back(l, off, back->qty_milli[d->lines[k]]),
+				    mul_div_down(off, back->amounts[d->lines[k]], most(l->net, 1)));
+		}
 	}
-	return 0;
+	return sum;
+}
+
+/* What the member has got of a top-up beyond its price, because they had spent its bonus. */
+static int64_t bonus_kept(const Trib__V1__TopUp *top_up, const Trib__V1__RefundTopUp *b)
+{
+	return most(b->used + b->given + b->amount + b->to_balance - top_up->paid -
+			    top_up->from_balance,
+		    0);
 }
 
 int savings_take_back(const Trib__V1__Entry *of, struct arena *a, Trib__V1__Entry *e)
 {
+	bool is_of_top_up = e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
+	int64_t kept = is_of_top_up ? bonus_kept(of->top_up, e->refund_top_up) : 0;
 	int r = begin(of->n_savings, a, e);
 
 	for (size_t i = 0; i < of->n_savings && r == 0; i++) {
 		Trib__V1__Saving x = *of->savings[i];
+		int64_t stays = least(kept, most(x.amount, 0));
 
 		if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-			x.amount = least(x.amount, discount_back(e->refund, x.rule));
-		x.amount = -x.amount;
+			x.amount = discount_back(of->sale, x.rule, e->refund->returned) -
+				   discount_back(of->sale, x.rule, e->refund->returned_before);
+		x.amount = stays - x.amount;
+		kept -= stays;
 		r = append(&x, a, e);
 	}
 	return r;
+}
+
+void savings_add(const Trib__V1__Entry *e, const Trib__V1__MembershipFacts *f)
+{
+	for (size_t i = 0; i < e->n_savings; i++) {
+		const Trib__V1__Saving *x = e->savings[i];
+
+		memberships_add_saved(f, x->node, x->incarnation, x->seq, x->amount);
+	}
 }

@@ -12,7 +12,7 @@
 
 #include "common/core/till/till.h"
 
-/* Each function sets e->savings. They are in the arena, and borrow their rules' ids. ERR_FULL: the arena is. */
+/* The next three set e->savings. They are in the arena, and borrow their rules' ids. ERR_FULL: the arena is. */
 
 /* Those of a priced sale, for a member with the periods `f`. f may be NULL. */
 int MUST_CHECK savings_of_sale(const struct till_context *t, const Trib__V1__MembershipFacts *f,
@@ -22,7 +22,11 @@ int MUST_CHECK savings_of_sale(const struct till_context *t, const Trib__V1__Mem
 int MUST_CHECK savings_of_top_up(const struct till_context *t, const Trib__V1__MembershipFacts *f,
 				 struct arena *a, Trib__V1__Entry *e);
 
-/* Take back those of the entry `of`. If `e` refunds a sale, that is only the part in its `discounts`. */
+/* Take back those of the entry `of`, which `e` refunds or undoes. Of a sale, that is the share of the pieces or the
+ * money that come back. Of a top-up, it is the bonus that the member does not keep. */
 int MUST_CHECK savings_take_back(const Trib__V1__Entry *of, struct arena *a, Trib__V1__Entry *e);
+
+/* Add the entry's savings to those of their periods. f may be NULL. */
+void savings_add(const Trib__V1__Entry *e, const Trib__V1__MembershipFacts *f);
 
 #endif

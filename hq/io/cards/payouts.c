@@ -260,7 +260,7 @@ static int read_pool(struct paying *x, const PGresult *rows)
 
 	(void)json_array_clear(x->recalls);
 	x->farthest = CANCEL_IN_POOL;
-	p->n_records = p->n_top_ups = p->n_with_savings = p->n_entries = 0;
+	p->n_records = p->n_top_ups = p->n_savings_back = p->n_entries = 0;
 	p->sums = (struct payout_sums){ 0 };
 	p->received = NULL;
 	arena_init(&p->arena, x->memory, sizeof(x->memory));
