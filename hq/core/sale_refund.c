@@ -1,6 +1,7 @@
 #include "hq/core/sale_refund.h"
 
 #include "common/core/ids.h"
+#include "common/core/ledger/membership.h"
 #include "common/core/till/refund_to_card.h"
 #include "common/core/till/refund_to_payer.h"
 
@@ -43,8 +44,10 @@ enum code sale_refund_decide(const struct account *pool, const struct sale_refun
 	if (code != CODE_OK)
 		return code;
 	/* After a restore, only the amount shows which of a receipt's grants came before this refund. */
-	if (e.refund->amount == 0)
+	if (e.refund->amount == 0 && !e.refund->has_days_used)
 		return CODE_REFUND_EXCEEDS_SALE;
+	if (e.refund->is_of_membership)
+		ret_sums->saved = memberships_find(pool->memberships, how->of.entry, 0).saved;
 	/* No goods come back to HQ, so the seller loses the revenue, as for a service. */
 	e.refund->has_of_node = e.refund->has_is_service = e.refund->is_service = 1;
 	e.refund->of_node = seller.node;

@@ -32,6 +32,7 @@ struct sale_refund_sums {
 	int64_t uses, coupons;
 	int64_t points; /* their change */
 	int64_t points_waived;
+	int64_t saved; /* fen, if the sale is of a membership */
 };
 
 /* Give *ret_entry the refund, without its decision. `pool` has all slices of the account's value, and the points
@@ -39,7 +40,8 @@ struct sale_refund_sums {
  *
  * CODE_REFUND_EXCEEDS_SALE: the amount is more than is left, or no money is left. CODE_BAD_VALUE: it is a part of
  * a package's use, or the lines do not fit the sale. Any other refusal: the pool does not fit the sale.
- * ret_sums->refundable is set in all cases. */
+ * ret_sums->refundable is set in all cases. Without an amount, a membership's savings may leave a refund of 0. It
+ * serves only as a preview. */
 enum code sale_refund_decide(const struct account *pool, const struct sale_refund *how,
 			     struct arena *a, Trib__V1__Entry *ret_entry,
 			     struct sale_refund_sums *ret_sums);

@@ -203,7 +203,8 @@ CREATE OR REPLACE VIEW trib.membership_held AS
 		LIMIT 1
 	) given ON true
 	CROSS JOIN LATERAL (
-		SELECT sum(amount) AS refunded, min(days_used) AS days_used, max(saved) AS saved, coalesce(
+		SELECT sum(amount) AS refunded, min(days_used) AS days_used,
+			max(saved) FILTER (WHERE days_used IS NOT NULL) AS saved, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),
 			CASE WHEN sum(amount) >= m.paid THEN max(business_day) END
 		) AS ended_on
@@ -247,11 +248,11 @@ BEGIN
 			AND r.undone_on = 'infinity' AND coalesce(r.days_used = m.days_used, r.saved IS NOT NULL)
 	-- The cancel of an order counts no days, and the merchant's cause no savings.
 	CROSS JOIN LATERAL (
-		SELECT CASE WHEN r.days_used IS NULL THEN sale.business_day - 1 ELSE m.ended_on END,
+		SELECT CASE WHEN m.days_used IS NULL THEN sale.business_day - 1 ELSE m.ended_on END,
 			CASE WHEN r.saved IS NOT NULL THEN trib.saved_by(m.store, m.incarnation, m.seq) END
 	) used(until, saved)
 	CROSS JOIN least(
-		m.refunded, m.paid - greatest(m.paid * least(coalesce(r.days_used, 0), m.days) / m.days, r.saved)
+		m.refunded, m.paid - greatest(m.paid * least(coalesce(m.days_used, 0), m.days) / m.days, r.saved)
 	) as_unused
 	WHERE (m.store, m.incarnation, m.seq) = (sale.store, sale.incarnation, sale.seq)
 		AND as_unused > trib.unearned(m.paid, 0, m.days, m.paid_days, used.until - 1, used.saved)
@@ -281,9 +282,9 @@ END
 $$;
 
 -- Adds entries' savings to their memberships (EN31). `numbers` has five for each: the sale's store, incarnation and
--- seq, the amount, and the node that has written the entry. While savings can change a refund, facts become due for
--- the other stores that know the member. Returns whether any have. A membership that is refunded already gets a tier
--- review, which compares its refund again.
+-- seq, the amount, and the node that has written the entry. Facts become due for the other stores that know the
+-- member. Returns whether there are any. A membership that is refunded already gets a tier review, which compares its
+-- refund again.
 CREATE OR REPLACE FUNCTION trib.note_savings(numbers bigint[]) RETURNS boolean
 LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
 BEGIN
@@ -299,12 +300,10 @@ BEGIN
 		ORDER BY 1, 2, 3
 		ON CONFLICT (store, incarnation, seq) DO UPDATE
 		SET amount = s.amount + excluded.amount
-		RETURNING store, incarnation, seq, amount AS saved
 	), periods AS MATERIALIZED (
-		SELECT store, incarnation, seq, writers, least(saved, saved - amount) < m.paid AS changes_refund,
+		SELECT store, incarnation, seq, writers,
 			coalesce(trib.membership_receiver(store, incarnation, seq), trib.root(m.account)) AS holder
-		FROM added
-		JOIN given USING (store, incarnation, seq)
+		FROM given
 		JOIN trib.membership m USING (store, incarnation, seq)
 	), reviews AS (
 		INSERT INTO trib.tier_top_up (account, store)
@@ -317,7 +316,7 @@ BEGIN
 	SELECT DISTINCT k.store, k.account
 	FROM periods p
 	JOIN trib.account_known k ON k.account = p.holder
-	WHERE p.changes_refund AND k.store <> ANY (p.writers)
+	WHERE k.store <> ANY (p.writers)
 	ORDER BY 1, 2
 	ON CONFLICT (store, account) DO UPDATE
 	SET turn = f.turn + 1;
@@ -624,7 +623,8 @@ CREATE OR REPLACE VIEW trib.membership_month AS
 	) x(day, paid_days)
 	CROSS JOIN LATERAL (SELECT upper(x.paid_days) - 1) z(last_day)
 	CROSS JOIN LATERAL (
-		SELECT least(coalesce(sum(amount), 0), m.paid)::bigint AS refunded, max(saved) AS saved, coalesce(
+		SELECT least(coalesce(sum(amount), 0), m.paid)::bigint AS refunded,
+			max(saved) FILTER (WHERE days_used IS NOT NULL) AS saved, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),
 			CASE WHEN sum(amount) >= m.paid THEN max(business_day) END
 		) AS ended_on

@@ -862,6 +862,7 @@ components:
           type: integer
           description: 'The fen that a gateway returns to the payer of a store payment. Absent: none.'
         points_waived: {type: integer, description: 'Points that the sale has earned, and that HQ cannot take back.'}
+        saved: {type: integer, description: 'The savings of a membership, in fen. Absent: none.'}
         cause: {type: string}
         to: {type: string}
         ledger_account: {type: string}

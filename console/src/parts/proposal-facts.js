@@ -94,6 +94,7 @@ function refundFacts(p) {
     [t('退回优惠券', 'Coupons returned'), p.coupons_returned, count],
     [t('积分变动', 'Change of points'), p.points_change, count],
     [t('无法扣回的积分', 'Points that cannot be taken back'), p.points_waived, count],
+    [t('付费会员已享优惠', 'What the membership has saved'), p.saved ?? 0, money],
   ].map(([name, n, show]) => [name, n !== 0 && show(n)])
 }
 

@@ -35,6 +35,8 @@ static void answer(struct call *c, const struct payout_result *r)
 	if (s->to_payer > 0)
 		sqljson_set(terms,
 			    json_pack("{s:I}", "refunded_to_payer", (json_int_t)s->to_payer));
+	if (s->saved > 0)
+		sqljson_set(terms, json_pack("{s:I}", "saved", (json_int_t)s->saved));
 	add_lines(c, r, terms);
 	account_format(r->account, account);
 	if (call_has(c, "reason")) {

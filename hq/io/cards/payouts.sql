@@ -103,7 +103,8 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 		CROSS JOIN LATERAL (
 			SELECT *
 			FROM trib.membership_now
-			WHERE account = k AND refunded < paid AND last_day >= asked.day AND asked.lot = 0
+			WHERE account = k AND refunded < paid AND (last_day >= asked.day OR saved_at_refund > 0)
+				AND asked.lot = 0
 			OFFSET 0
 		) m
 		CROSS JOIN trib.entry_at(m.store, m.incarnation, m.seq) e
@@ -151,7 +152,7 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 		FROM issued t,
 			trib.entry_at(trib.lot_issuer(t.lot), ((t.lot >> 32) & 1023)::integer, t.lot & 4294967295) e
 		WHERE asked.seq = 0 AND t.unit = 1 AND t.issued_bonus > 0 AND t.lot IN (SELECT lot FROM held)
-			AND trib.field_of(e.bytes, 30) IS NOT NULL
+			AND e.kind = trib.kind_no('top_up') AND trib.field_of(e.bytes, 30) IS NOT NULL
 	)
 FROM asked
 JOIN trib.account a ON a.account = asked.root

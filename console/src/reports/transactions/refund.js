@@ -44,8 +44,13 @@ function chosenLines(lines, values) {
 
 async function refund(txn, reload) {
   const path = `/transactions/${encodeURIComponent(txn)}/refund`
-  const { amount: due, refundable, refunded_to_payer: toPayer, lines } = await get(path)
+  const { amount: due, refundable, refunded_to_payer: toPayer, lines, saved } = await get(path)
   const most = () => t(`最多可退 ${money(refundable)}。`, `At most ${money(refundable)} can be refunded.`)
+  const savings = () =>
+    t(
+      `会员已享受优惠 ${money(saved)}，顾客自行退订的应退 ${money(due)}。`,
+      `It has saved the member ${money(saved)}, so ${money(due)} are due if they cancel. `,
+    )
   const destination = () =>
     toPayer
       ? t(
@@ -71,7 +76,7 @@ async function refund(txn, reload) {
         name: 'amount',
         label: () => t('退款金额（元）', 'Amount (yuan)'),
         value: (due / 100).toFixed(2),
-        hint: most,
+        hint: () => (saved ? savings() : '') + most(),
         isShown: values => values.by !== 'lines',
       },
     ],
