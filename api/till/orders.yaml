@@ -471,6 +471,7 @@ components:
             Refund of a sale, or of a package that the balance paid for: the part of `amount` that does not come back,
             because it was a bonus that expired or went back with its top-up. Absent if there is none.
         points_clawed_back: {$ref: '#/components/schemas/Points'}
+        saved: {$ref: '#/components/schemas/Minor', description: As in the answer to the refund.}
         coupons_returned:
           type: integer
           minimum: 1
@@ -647,6 +648,7 @@ components:
             Refund of a sale, or of a package that the balance paid for: the part of `amount` that does not come back,
             because it was a bonus that expired or went back with its top-up. Absent if there is none.
         points_clawed_back: {$ref: '#/components/schemas/Points'}
+        saved: {$ref: '#/components/schemas/Minor', description: As in the answer to the refund.}
         coupons_returned:
           type: integer
           minimum: 1

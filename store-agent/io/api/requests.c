@@ -192,6 +192,17 @@ static void load_included(struct store *s, const struct agent_command *c, struct
 	account->included = &list;
 }
 
+static void load_queued_savings(struct store *s, const struct agent_command *c,
+				const struct account *account)
+{
+	int64_t wall_ms = agent_time_ms(s->agent, c->wall_ms, s->agent->now_ms);
+	const struct till_context t = { .book = agent_book_at(s->agent, wall_ms),
+					.business_day = agent_entry_day(s->agent, wall_ms,
+									c->utc_offset_min) };
+
+	journal_add_queued_savings(s->journal, &t, account);
+}
+
 static void load_code_use(struct store *s, const struct agent_command *c)
 {
 	int64_t wall_ms = agent_time_ms(s->agent, c->wall_ms, s->agent->now_ms);
@@ -218,6 +229,9 @@ void requests_load(struct store *s, const struct agent_command *c)
 		load_budgets(s, c);
 	if (c->verb == AGENT_VERB_SALE && c->sale.n_lines > 0 && l->core.has_account)
 		load_included(s, c, l->core.account);
+	if (l->core.has_account && l->core.receipt != NULL &&
+	    entry_membership(l->core.receipt) != NULL)
+		load_queued_savings(s, c, l->core.account);
 	if (agent_is_purchase(c) && c->code.has_tags)
 		load_code_use(s, c);
 	s->api->requests.loaded = l;

@@ -423,6 +423,8 @@
 	  "SELECT " JOURNAL_QUEUED_COLUMNS ", position, is_refused, why, code_sealed "             \
 	  "FROM queued_order WHERE lost_ms IS NULL AND position > ?1 "                             \
 	  "AND is_refused = ?2 ORDER BY position LIMIT 1")                                         \
+	X(QUEUED_SALES_OF, "SELECT sale FROM queued_order WHERE lost_ms IS NULL AND card IN ("     \
+			   "SELECT ?1 UNION ALL SELECT card FROM card_state WHERE account = ?1)")  \
 	X(QUEUED_SALES, "SELECT sale FROM queued_order WHERE lost_ms IS NULL")                     \
 	X(QUEUED_SUM, "SELECT count(*), sum(amount), sum(is_refused), "                            \
 		      "(SELECT sum(amount) FROM queued_order WHERE lost_ms > ?1) "                 \

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/savings.h"
 #include "common/io/fault.h"
 #include "common/io/pin_seal.h"
 #include "common/io/xalloc.h"
@@ -143,6 +144,28 @@ json_t *journal_queued_goods(struct journal *j)
 		trib__v1__sale__free_unpacked(sale, NULL);
 	}
 	return goods;
+}
+
+void journal_add_queued_savings(struct journal *j, const struct till_context *t,
+				const struct account *a)
+{
+	static _Alignas(16) uint8_t memory[16 * ENTRY_MAX_BYTES];
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_QUEUED_SALES_OF);
+
+	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
+	while (journal_row(j, st)) {
+		Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+		const Trib__V1__Sale *sale;
+		struct arena scratch;
+
+		arena_init(&scratch, memory, sizeof(memory));
+		sale = trib__v1__sale__unpack(&scratch.allocator,
+					      (size_t)sqlite3_column_bytes(st, 0),
+					      sqlite3_column_blob(st, 0));
+		if (sale == NULL || savings_of_sale(t, a->memberships, sale, &scratch, &e) < 0)
+			journal_die(j, "queued_read");
+		savings_add(&e, a->memberships);
+	}
 }
 
 void journal_load_queued_goods(struct journal *j, const Trib__V1__Stock *count)

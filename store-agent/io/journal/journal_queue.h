@@ -25,4 +25,8 @@ struct queue_sums journal_queue_sums(struct journal *j, int64_t wall_ms);
 /* A new object that has, by SKU, the thousandths which have left with unpaid orders. */
 json_t *journal_queued_goods(struct journal *j);
 
+/* Add the discounts of the account's unpaid orders to the savings of its loaded memberships, by t's rules (EN31). */
+void journal_add_queued_savings(struct journal *j, const struct till_context *t,
+				const struct account *a);
+
 #endif
