@@ -53,9 +53,7 @@ class MembershipsCase(DatedCase):
         self.chain.wait_booked()
 
         def view(account):
-            """HQ reports no further savings to a store once they have reached the price."""
-            periods = [{**m, "saved": m["refund"] and m.get("saved")} for m in account["memberships"]]
-            return account["tier"] or None, periods, account["paid_until"]
+            return account["tier"] or None, account["memberships"], account["paid_until"]
 
         def is_agreed():
             account = self.at_books(card)
@@ -433,6 +431,18 @@ class OneDay(MembershipsCase):
 class Savings(MembershipsCase):
     """EN31. The year costs 120000, of which its first day earns 327."""
 
+    rules = {**RULES, "memberships": [*RULES["memberships"], {
+        "id": "gym", "tier": "gold", "months": 12, "price": 900, "includes": [{"sku": "entry", "per_day": 1}]}],
+        "prices": [*RULES["prices"],
+                   {"id": "wine", "tiers": ["platinum", "gold"], "sku": ["wine"], "type": "percentage", "value": 50}]}
+
+    def close(self, card, fen):
+        """The account must be worth so much."""
+        self.chain.wait_at_rest()
+        closed = self.hq(f"accounts/{self.account(card)}/close", 202, cause="customer", expected_amount=fen,
+                         to="bank_card")
+        self.assertEqual(closed["outcome"]["amount"], fen)
+
     def member(self, plan="gold-year"):
         card = self.new_card()
         return card, self.buy(self.a, card, plan)
@@ -511,15 +521,73 @@ class Savings(MembershipsCase):
 
         self.assertEqual([120000 - due for due in dues], [40700, 30700, 40700, 40000, 20000])
 
-    def test_goods_that_come_back_after_the_cancellation_bring_the_rest_of_its_refund(self):
+    def test_a_refund_by_amount_takes_its_share_of_the_savings_back(self):
+        card, year = self.member()
+        cakes = self.shop(self.a, card, 500000, 10)
+
+        self.refund(self.a, cakes, amount=cakes["payable"] * 9 // 10)
+
+        self.assertEqual(self.due(self.a, year), 120000 - 5000)
+
+    def test_a_bonus_that_was_spent_stays_a_saving_after_its_top_up_s_refund_and_in_a_closing(self):
+        (card, year), (other, _) = self.member(), self.member()
+        top_up, _ = (self.top_up(self.a, one, 90000) for one in (card, other))
+        for one in card, other:
+            self.sell(self.a, one, 90500)
+
+        paid_out = self.refund(self.a, top_up, card_no=card)["amount"]
+
+        self.assertEqual((paid_out, self.due(self.a, year)), (0, 120000 - 500))
+        self.close(other, 120000 - 500)
+
+    def test_a_discount_that_two_paid_tiers_bring_counts_for_the_one_that_was_bought_first(self):
+        card, year = self.member()
+        month = self.buy(self.a, card, "platinum-month")
+        self.agreed(card, self.a, tier="platinum")
+
+        self.order(self.a, "sales", card_no=card, lines=[{"sku": "wine", "qty": 1000, "amount": 8000}],
+                   tenders=[{"type": "cash", "amount": 3900}])
+
+        self.assertEqual((self.due(self.a, year), self.due(self.a, month)), (116000, 4839))
+
+    def test_an_offline_store_counts_the_discounts_of_its_queued_orders(self):
+        self.chain.set_quota("queued", 200000)
+        card = self.booked_card(self.a, 40000)
+        month = self.buy(self.b, card)
+        self.agreed(card, self.a, self.b, tier="gold")
+        wait_until(lambda: self.ask(self.b, "GET", "queued-orders")[1]["queued"]["enabled"])
+
+        with self.chain.offline(self.b):
+            self.order(self.b, "sales", 202, card_no=card, queue=True,
+                       lines=[{"sku": "cake", "qty": 1000, "amount": 20000}])
+            refund = self.refund(self.b, month)
+        wait_until(lambda: self.ask(self.b, "GET", "queued-orders")[1]["queued"]["count"] == 0)
+
+        self.assertEqual((refund["amount"], self.overpaid(month)), (500, []))
+        self.assertEqual(self.agreed(card, self.a, self.b, tier=None)["memberships"], [])
+
+    def test_goods_that_come_back_after_the_cancellation_bring_a_second_refund_which_is_compared_too(self):
         card, year = self.member()
         cakes = self.shop(self.a, card, 500000)
-        self.refund(self.a, year)
+        first = self.refund(self.a, year)
 
-        self.refund(self.a, cakes)
+        back = self.refund(self.a, cakes)
+        listed, = self.agreed(card, self.a, tier=None)["memberships"]
+        second, before = self.refund(self.a, year), self.overpaid(year)
+        self.call(self.a, f"orders/{back['order_no']}/cancel", 200, verb="refund")
 
-        self.assertEqual(self.agreed(card, self.a, tier=None)["memberships"], [])
-        self.assertEqual(self.refund(self.a, year)["amount"], 50000 - 327)
+        self.assertEqual((listed["refund"], second["amount"]), (50000 - 327,) * 2)
+        self.assertEqual((before, self.overpaid(year)), ([], [["49673"]]))
+        self.assertEqual(self.ask(self.a, "GET", f"orders/{first['order_no']}")[0], 200)
+
+    def test_support_sees_the_savings_and_what_is_due(self):
+        card, month = self.member("gold-month")
+        self.shop(self.a, card, 30000)
+        self.chain.wait_booked()
+
+        preview = self.at_hq("GET", f"transactions/{month['txn']}/refund")
+
+        self.assertEqual([preview[name] for name in ("saved", "amount", "refundable")], [3000, 0, 2500])
 
     def test_a_refund_of_nothing_cancels_once_and_can_be_undone(self):
         card, month = self.member("gold-month")
@@ -563,17 +631,28 @@ class Savings(MembershipsCase):
 
         self.assertEqual((opened, self.overpaid(year)), (([["49673"]], [["50000"]]), []))
 
-    def test_the_day_of_a_cancellation_stays_with_a_member_who_buys_again_and_its_savings_count_once(self):
+    def test_the_day_of_a_cancellation_leads_into_a_later_period_whose_savings_it_has(self):
         card, first = self.member()
+        second = self.buy(self.a, card)
         self.shop(self.a, card, 100000)
         self.refund(self.a, first)
 
-        second = self.buy(self.a, card)
         self.shop(self.a, card, 10000)
 
         self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-04-10"})
         self.assertEqual(self.refund(self.a, second)["amount"], 2500 - 1000)
         self.assertEqual(self.agreed(card, self.a, tier=None)["paid_until"], {})
+
+    def test_a_plan_that_is_bought_after_a_cancellation_begins_at_once(self):
+        card, month = self.member("gold-month")
+        self.refund(self.a, month)
+
+        gym = self.order(self.a, "sales", card_no=card, membership="gym", tenders=[{"type": "cash", "amount": 900}])
+
+        listed, = self.agreed(card, self.a, tier="gold")["memberships"]
+        self.assertEqual([period(gym), (listed["first_day"], listed["last_day"])], [("2027-03-10", "2028-03-09")] * 2)
+        self.assertEqual(self.call(self.a, "quotes", 200, card_no=card,
+                                   lines=[{"sku": "entry", "qty": 1000, "amount": 6000}])["payable"], 0)
 
     def test_savings_follow_a_transfer(self):
         (card, year), receiver = self.member(), self.new_card()
@@ -587,15 +666,16 @@ class Savings(MembershipsCase):
         self.assertEqual((received["saved"], received["refund"]), (50000, 70000))
 
     def test_closing_an_account_keeps_the_discounts_but_not_a_bonus_that_it_voids(self):
-        card, year = self.member()
-        self.shop(self.a, card, 500000)
-        self.top_up(self.a, card, 90000)
-        self.chain.wait_at_rest()
+        (card, year), (cancelled, its_year) = self.member(), self.member()
+        for one in card, cancelled:
+            self.shop(self.a, one, 500000)
+            self.top_up(self.a, one, 90000)
+        self.refund(self.a, its_year)
 
-        closed = self.hq(f"accounts/{self.account(card)}/close", 202, cause="customer", expected_amount=160000,
-                         to="bank_card")
+        self.close(card, 70000 + 90000)
+        self.close(cancelled, 700 + 90000)
 
-        self.assertEqual((closed["outcome"]["amount"], self.overpaid(year)), (70000 + 90000, []))
+        self.assertEqual((self.overpaid(year), self.overpaid(its_year)), ([], []))
 
 
 @pytest.mark.extended
@@ -1027,7 +1107,7 @@ class ClosedMonth(MembershipsCase):
 
 @pytest.mark.slow
 class LyingHost(HostileCase):
-    n_stores = 4
+    n_stores = 5
 
     @classmethod
     def prepare(cls):
@@ -1103,3 +1183,15 @@ class LyingHost(HostileCase):
 
         self.assertEqual(self.chain.sql("SELECT last_day - first_day + 1 FROM trib.membership_now WHERE refunded > 0"
                                         " ORDER BY seq"), [["31"], ["2"], ["0"], ["0"]])
+
+    def test_a_sale_saves_no_more_than_its_discounts(self):
+        store = self.take("0105")
+        store.open("74000")
+        store.header = {"rules_version": self.version,
+                        "savings": [entries().Saving(rule="gold", node=store.node, incarnation=1, seq=1, amount=1)]}
+
+        seq = store.write("74000", sale=entries().Sale(list_amount=100, payable=100,
+                                                       tenders=[entries().Tender(type="cash", amount=100)]))
+        store.book(1)
+
+        self.assertEqual((self.quarantined(store), self.chain.sql("TABLE trib.membership_saving")), ([seq], []))

@@ -190,6 +190,7 @@ class Period:
     position: tuple  # among those of that day
     days: int  # that this holder has
     sale: Sale = None
+    begins_at_once: bool = False  # by its receipt
     days_kept: int = None  # after a refund has ended it
     ended_on: datetime.date = datetime.date.min  # the day of that refund
     is_cancelled: bool = False
@@ -235,11 +236,14 @@ class Period:
         self.days, self.given_on = used, day
         return sale.period
 
+    def replaces(self, other):
+        return self.begins_at_once and other.days_kept and other.last_day == other.ended_on == self.sold_on
+
     def end_at_once(self, later):
-        """It loses the day of its refund, unless the member then has one of these later periods of its tier."""
-        if self.days_kept and self.last_day == self.ended_on and not any(
-                p.tier == self.tier and p.sold_on <= self.ended_on and not p.is_cancelled
-                and (p.days_kept is None or p.ended_on > self.ended_on) for p in later):
+        """It loses the day of its refund, unless one of these later periods of its tier waits for that day's end."""
+        waiting = [not p.replaces(self) for p in later if p.tier == self.tier and p.sold_on <= self.ended_on
+                   and not p.is_cancelled and (p.days_kept is None or p.ended_on > self.ended_on)]
+        if self.days_kept and self.last_day == self.ended_on and not any(waiting[:1]):
             self.last_day = max((x for x in self.dates() if x < self.ended_on), default=self.begins_on - DAY)
 
     def place(self, free_from):
@@ -261,9 +265,10 @@ class Period:
 
 def enqueue(periods):
     """Give the periods of one account their days. Returns those that have any."""
-    free_from = {}
+    free_after = {}
     for p in periods:
-        free_from[p.tier] = p.place(free_from.get(p.tier, datetime.date.min))
+        free_after[p] = p.place(max((day for x, day in free_after.items() if x.tier == p.tier and not p.replaces(x)),
+                                    default=datetime.date.min))
     return [p for p in periods if p.last_day >= p.first_day]
 
 
@@ -419,7 +424,8 @@ class Member:
         """`entry` orders the sales that merged accounts have made on one day."""
         nth = max((p.position[0] + 1 for p in self.periods if p.sold_on == day), default=0)
         days = plan.get("days") or days_of(max(day, self.paid_until(plan["tier"]) + DAY), plan["months"])
-        sale.period = Period(plan["tier"], plan["id"], day, (nth, entry), days, sale)
+        sale.period = Period(plan["tier"], plan["id"], day, (nth, entry), days, sale,
+                             self.paid_until(plan["tier"]) < day)
         self.periods.append(sale.period)
 
     def renewable_plan(self, tier):

@@ -127,7 +127,7 @@ class Summer(PauseCase):
         refunds = [self.refund(self.b, sale)["amount"] for sale in (paused, plain)]
 
         self.assertEqual(refunds, [241000, 181000])
-        self.assertEqual(self.paid_until(card), "2027-09-01")
+        self.assertEqual(self.paid_until(card), "2027-08-31")
 
     @over_days
     def test_g10_nothing_is_earned_during_a_pause(self):
@@ -228,7 +228,9 @@ class Summer(PauseCase):
         self.change(self.a, "resume", card_no=card, first_day="2027-03-01")
 
         self.assertEqual((self.paid_until(card), self.use(self.a, card)["last_day"]), ("2028-05-18",) * 2)
-        self.assertEqual((self.refund(self.a, sale)["amount"], self.paid_until(card)), (365000, "2027-03-20"))
+        self.assertEqual(self.refund(self.a, sale)["amount"], 365000)
+        self.chain.wait_booked()
+        self.assertEqual(self.at_books(card)["paid_until"], {})
 
     @over_days
     def test_a_refund_during_a_pause_costs_the_next_period_no_day(self):

@@ -146,6 +146,48 @@ static void check_gesture(void **state)
 	assert_int_equal(decided.refund->has_days_used, c->ends);
 }
 
+/* A year from day 101 has cost 36500. A month may follow it. */
+static const struct tier_case {
+	const char *name;
+	int32_t ended_on; /* by the year's refund; 0: its order is cancelled */
+	int32_t month_sold_on; /* 0: there is none */
+	int32_t day;
+	bool holds;
+} tier_cases[] = {
+	{ "refunded_tier_ends_at_once", 110, 0, 110, false },
+	{ "cancelled_tier_ends_at_once", 0, 0, 101, false },
+	{ "later_period_keeps_the_tier_on_the_day_of_a_refund", 110, 102, 110, true },
+	{ "store_that_is_still_in_yesterday_keeps_it_too", 110, 102, 109, true },
+	{ "ST1_old_cancel_does_not_end_a_tier_that_may_be_renewed", 0, 101, 140, true },
+};
+
+static void check_tier(void **state)
+{
+	const struct tier_case *c = *state;
+	static char gold[] = "gold";
+	Trib__V1__Membership year_days = { .tier = gold, .first_day = 101, .last_day = 465 };
+	Trib__V1__Membership month_days = { .tier = gold, .first_day = 466, .last_day = 495 };
+	int32_t used = c->ended_on > 0 ? c->ended_on - 100 : 0;
+	Trib__V1__MembershipFact year = { .seq = 1,
+					  .membership = &year_days,
+					  .paid = 36500,
+					  .sold_on = 101,
+					  .refunded = 36500 - 100 * used,
+					  .has_days_used = used > 0,
+					  .days_used = used,
+					  .ended_on = c->ended_on };
+	Trib__V1__MembershipFact month = {
+		.seq = 2, .membership = &month_days, .paid = 3000, .sold_on = c->month_sold_on
+	};
+	Trib__V1__MembershipFact *sold[] = { &year, &month };
+	Trib__V1__MembershipFacts f = { .n_sold = c->month_sold_on > 0 ? 2 : 1, .sold = sold };
+	struct tier_list paid = { 1, { "gold" } }, held;
+
+	memberships_queue(&f);
+	memberships_filter_tiers(&f, &paid, c->day, &held);
+	assert_int_equal(held.n, c->holds);
+}
+
 static void plan_by_days_counts_its_first_day(void **state)
 {
 	(void)state;
@@ -190,6 +232,7 @@ int main(void)
 	ADD_TEST(balance_gets_back_no_more_than_it_paid);
 	ADD_TABLE(days_cases, check_days);
 	ADD_TABLE(gesture_cases, check_gesture);
+	ADD_TABLE(tier_cases, check_tier);
 	ADD_TEST(plan_by_days_counts_its_first_day);
 	ADD_TEST(support_refunds_the_last_fen_but_no_goods_without_money);
 	return case_table_run(salon_setup, salon_teardown);
