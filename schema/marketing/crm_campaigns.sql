@@ -228,7 +228,8 @@ END
 $$;
 
 -- Returns the parameters of an event's message, or null if it does not trigger the campaign. The use of a package
--- is a sale, but takes no money, so it gets no sale's receipt. A package that the balance pays for gets one.
+-- is a sale, but takes no money, so it gets no sale's receipt. A package that the balance pays for gets one. A sale of
+-- ONLINE is no visit, so it gets only a receipt that neither rewards nor asks for a score.
 CREATE OR REPLACE FUNCTION crm.event_parameters(c crm.campaign, e crm.event) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
 	its_trigger text := c.terms->>'trigger';
@@ -243,6 +244,8 @@ BEGIN
 	IF (its_trigger = 'package_use') <> (used IS NOT NULL) OR amount < (c.terms->>'min_amount')::bigint
 		OR its_trigger IN ('sale', 'top_up') AND amount = 0 -- a check-in, or a package from the balance
 		OR its_trigger = 'no_show' AND e.data->>'state' <> 'no_show'
+		OR its_trigger = 'sale' AND e.data->>'store' = 'ONLINE'
+			AND (NOT crm.is_receipt(c) OR c.terms ? 'reward' OR c.terms @> '{"survey": true}')
 	THEN
 		RETURN NULL;
 	ELSIF used IS NULL THEN

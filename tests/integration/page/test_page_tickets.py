@@ -6,7 +6,8 @@ import pathlib
 import pytest
 
 from harness import TOP, ChainError, wait_until
-from member_page import PIN, PageCase
+from member_page import PIN, RULES, PageCase
+from tier_rules import publish
 
 SCRIPT = "<script>alert(1)</script>茶是凉的"
 
@@ -186,6 +187,27 @@ class Tickets(PageCase):
                          [{"store": "0101", "answer_count": 4, "satisfied_count": 2, "satisfied_percent": 50}])
         self.chain.sql("UPDATE crm.outbox SET due_at = created_at WHERE template = 'rate-your-visit'")
         wait_until(lambda: any("store" in sms["values"] for sms in self.providers.received(member["phone"])))
+
+    def test_a_sale_of_online_gets_a_receipt_and_no_survey(self):
+        version = publish(self.chain, {k: RULES[k] for k in ("name", "account_types", "tiers", "memberships")})
+        receipts = {**example("campaigns/sale-receipts"), "segment": {"tags": ["online"]}}
+        self.assertLess(self.call("POST", "/v1/campaigns", {"campaign": receipts, "reason": "a test"})[0], 300)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM crm.campaign WHERE id = 'sale-receipts'"))
+        member = self.card(50000)
+        wait_until(lambda: self.call("POST", f"/v1/crm/accounts/{member['account']}/tags",
+                                     {"add": ["asked", "online"]})[0] == 200)
+        visitor = self.sign_in(member)
+        wait_until(lambda: self.chain.health(self.online)["rules_version"] == version)
+        quote = visitor.post("/membership", plan="gold-year")
+
+        visitor.post("/membership/buy", pin=PIN, plan="gold-year", price=36500, nonce=quote.values("nonce")[0])
+        self.till("/v1/sales", {"card_no": member["card_no"], "amount": 100, "pin": PIN})
+
+        own = f"account = trib.parse_account('{member['account']}')"
+        wait_until(lambda: len(self.chain.sql(
+            f"SELECT 1 FROM crm.enrolment WHERE {own} AND campaign = 'sale-receipts'")) == 2)
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM crm.survey WHERE {own} AND store = '0101'"))
+        self.assertEqual(self.chain.sql(f"SELECT store FROM crm.survey WHERE {own}"), [["0101"]])
 
     def test_a_survey_ends_seven_days_after_its_sale(self):
         member, visitor = self.asked()
