@@ -198,8 +198,14 @@ bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c);
 /* Whether only ONLINE may refund the loaded receipt, because only trib-crm can make its gateway pay out. */
 bool agent_online_keeps_refund(const struct agent_case *x);
 
-/* Whether the loaded receipt is a top-up or a membership's sale of the command's lane. */
+/* Whether the command's lane has made the loaded receipt: a top-up, a membership's sale, or store credit of what a
+ * gateway paid for this store's membership. */
 bool agent_online_owns_receipt(const struct agent_case *x);
+
+/* Returns `how` with an amount, if a lane for `online` refunds a gateway's payment of a membership for the merchant's
+ * cause and names none. That pays all that is left of the price, which trib-crm cannot know for certain. */
+struct refund_command agent_online_complete_refund(const struct agent_case *x,
+						   struct refund_command how);
 
 /* Judge such a lane's refund of the loaded receipt. It may refund its own orders to their tenders, or a membership's
  * days left onto the card (CR1, CR20). Returns CODE_UNKNOWN_ORDER for any other receipt, and CODE_BAD_VALUE for

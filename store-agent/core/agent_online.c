@@ -67,6 +67,14 @@ static bool is_membership_by_gateway(const Trib__V1__Entry *e)
 	       is_gateway(e->sale->tenders[0]->type);
 }
 
+/* Whether the entry has put onto the card what a gateway paid for a membership of the same store. */
+static bool is_credit_by_gateway(const Trib__V1__Entry *e)
+{
+	return e->body_case == TRIB__V1__ENTRY__BODY_REFUND && e->refund->is_of_membership &&
+	       !e->refund->has_of_node && e->refund->n_credited == 1 &&
+	       is_gateway(e->refund->credited[0]->type);
+}
+
 bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c)
 {
 	return c->is_for_online && c->verb == AGENT_VERB_SALE && !agent_want_is_answered(a, c);
@@ -139,7 +147,8 @@ bool agent_online_owns_receipt(const struct agent_case *x)
 	const Trib__V1__Entry *of = x->l->receipt;
 
 	return of != NULL &&
-	       (of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP || entry_membership(of) != NULL) &&
+	       (of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP || entry_membership(of) != NULL ||
+		is_credit_by_gateway(of)) &&
 	       of->node == x->a->id.node && of->lane == x->c->lane;
 }
 
@@ -148,6 +157,17 @@ bool agent_online_keeps_refund(const struct agent_case *x)
 	return x->c->verb == AGENT_VERB_REFUND && !agent_is_online_store(x->a) &&
 	       strcmp(x->c->refund.store, AGENT_ONLINE_STORE) == 0 &&
 	       is_membership_by_gateway(x->l->receipt);
+}
+
+struct refund_command agent_online_complete_refund(const struct agent_case *x,
+						   struct refund_command how)
+{
+	if (x->c->is_for_online && how.is_by_merchant && !how.has_amount && !how.to_card &&
+	    how.n_lines == 0 && is_membership_by_gateway(x->l->receipt)) {
+		how.amount = x->l->receipt->sale->payable - x->l->receipt_refunded;
+		how.has_amount = how.amount > 0;
+	}
+	return how;
 }
 
 enum code agent_online_judge_refund(const struct agent_case *x, const struct refund_command *how)

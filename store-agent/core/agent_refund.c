@@ -86,7 +86,9 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 	if (l->is_receipt_away)
 		return CODE_INSUFFICIENT_HERE;
 	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_SALE) {
-		code = refund_decide(x->t, l->account, &of, how, &x->a->arena, x->e, x->facts);
+		struct refund_command whole = agent_online_complete_refund(x, *how);
+
+		code = refund_decide(x->t, l->account, &of, &whole, &x->a->arena, x->e, x->facts);
 		return code == CODE_OK ? agent_judge_sale_refund(x) : code;
 	}
 	if (refund_as_top_up(&of, &x->a->arena) < 0)

@@ -104,21 +104,20 @@ static void read_refund(struct command_reader *r)
 	how->reason = command_text(r, top, "reason", BODY_OPTIONAL, &reason);
 }
 
-/* CR1: the lane names its own order by order number, or a membership's sale by txn. The core checks the receipt. */
+/* CR1: the lane names a receipt of ONLINE, or any membership's sale by txn. The core checks the receipt. */
 static void check_online(struct command_reader *r)
 {
 	const struct agent_command *c = &r->command;
 	const struct refund_command *how = &c->refund.how;
-	bool is_by_txn = c->refund.order_no == NULL;
+	bool is_cancellation = c->refund.order_no == NULL && how->to_card;
 
 	if (c->refund.store == NULL ||
-	    (is_by_txn ? !how->to_card || how->n_lines > 0 || how->is_by_merchant :
-			 strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0))
-		body_refuse(
-			&r->body.top, "of", CODE_BAD_VALUE,
-			"线上收银台只能凭 store 和 order_no 退自己的订单，或凭 txn 将会员费退到卡内",
-			"a lane for online refunds its own order by store and order_no, "
-			"or a membership by txn and onto the card");
+	    (is_cancellation ? how->n_lines > 0 || how->is_by_merchant :
+			       strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0))
+		body_refuse(&r->body.top, "of", CODE_BAD_VALUE,
+			    "线上收银台只能退自己的订单，或凭 txn 将会员费退到卡内",
+			    "a lane for online refunds its own order, "
+			    "or a membership by txn and onto the card");
 	else if (c->pin != AGENT_PIN_ABSENT)
 		body_refuse(&r->body.top, "pin", CODE_BAD_VALUE, "线上收银台不能填写此项",
 			    "a lane for online sends none");
