@@ -16,6 +16,14 @@ static void explain_receipt(const struct agent_answer *x, json_t *error)
 {
 	char zh[256], en[256];
 
+	if (x->is_held_for_good && strcmp(x->held_store, AGENT_ONLINE_STORE) == 0) {
+		set_message(
+			error,
+			"线上收取的款项不能在门店退。请会员在会员中心的“支付记录”中申请退款，或联系客服。",
+			"No store can refund what was paid online. The member asks for the refund "
+			"under \"My payments\" on the member's page, or writes to support.");
+		return;
+	}
 	if (x->is_held_for_good) {
 		snprintf(zh, sizeof(zh), "请到门店 %s 退款：充值和散客消费只能由收款的门店退。",
 			 x->held_store);
