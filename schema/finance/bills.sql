@@ -18,7 +18,7 @@
 --   B102 A merchant has one bill for a day. Once the bill is complete, its lines never change. It can only be
 --        withdrawn as a whole, while its month is open. An upload replaces a fetched bill, and never the reverse.
 --   B103 A payment is matched with at most one line, and a line with at most one payment. Top-ups of one store with
---        the same `payment_ref` also count as one payment of their sum.
+--        the same `payment_ref` also count as one payment of their sum. So do the refunds of ONLINE (CR27).
 --   B104 A bill is matched again when the books, the tills' lists or its merchant's settings have changed.
 --   B105 The bills of one file become complete together, in one transaction.
 --   B106 A `payment_ref` pairs a payment with a line up to 100 days before or after it, whichever of them HQ gets
@@ -146,31 +146,41 @@ CREATE OR REPLACE FUNCTION trib.offer_payments(payments trib.payment[]) RETURNS 
 	)
 $$;
 
--- Notes which top-ups were paid together with one of these new payments (B103).
+-- Notes which top-ups were paid together with one of these new payments (B103). It does the same for the refunds of
+-- ONLINE, because a gateway refunds an online payment once, with the sum of its entries.
 --
 -- A list may be continued on the next business day, but some tills use their references again each day. So a day's
 -- top-ups join those of the day before, unless the reference was already used on the day before that.
 CREATE OR REPLACE FUNCTION trib.join_payments(payments trib.payment[]) RETURNS void LANGUAGE sql AS $$
-	WITH top_up AS (
+	WITH added AS (
+		SELECT DISTINCT store, payment_ref, verb
+		FROM unnest(payments)
+		WHERE verb = 2 -- 2 top_up, 4 refund
+			OR verb = 4 AND store = (SELECT s.store FROM trib.store s WHERE s.code = 'ONLINE')
+	),
+	part AS (
 		SELECT p.*,
 			min(p.business_day) OVER (
-				PARTITION BY p.store, p.tender, p.payment_ref
+				PARTITION BY p.store, p.verb, p.tender, p.payment_ref
 				ORDER BY p.business_day RANGE interval '2 days' PRECEDING
 			) AS earliest
-		FROM (SELECT DISTINCT store, payment_ref FROM unnest(payments) WHERE verb = 2) k, -- 2 top_up
+		FROM added k,
 			LATERAL (
 				SELECT * FROM trib.payment p
 				WHERE coalesce(p.payment_ref, p.order_no) = k.payment_ref
 				OFFSET 0
 			) p
-		WHERE p.store = k.store AND p.verb = 2 AND p.amount > 0 AND p.payment_ref IS NOT NULL
+		WHERE p.store = k.store AND p.verb = k.verb AND (p.amount > 0) = (k.verb = 2)
+			AND p.payment_ref IS NOT NULL
 	),
 	joint AS (
 		SELECT id,
 			CASE WHEN id = min(id) OVER w AND count(*) OVER w > 1 THEN sum(amount) OVER w END AS amount,
 			nullif(min(id) OVER w, id) AS first_id
-		FROM top_up
-		WINDOW w AS (PARTITION BY store, tender, payment_ref, business_day - (earliest = business_day - 1)::int)
+		FROM part
+		WINDOW w AS (
+			PARTITION BY store, verb, tender, payment_ref, business_day - (earliest = business_day - 1)::int
+		)
 	)
 	UPDATE trib.payment p
 	SET joint_amount = j.amount, joint_with = j.first_id
