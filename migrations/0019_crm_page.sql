@@ -87,6 +87,7 @@ CREATE TABLE crm.ticket (
 	state text NOT NULL CHECK (state IN ('open', 'answered', 'closed')),
 	store text,                    -- null: it is about no store
 	owner text,                    -- a user
+	payment text,                  -- the number of the online payment whose refund the member wants
 	CHECK ((state = 'open') = (waits_since IS NOT NULL))
 );
 CREATE INDEX ON crm.ticket (account);

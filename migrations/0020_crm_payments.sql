@@ -30,9 +30,10 @@ CREATE TABLE crm.payment (
 	txn text,                      -- of the top-up, or of the entry that uses a store payment
 	-- It is derived, so a refund that a restore has lost cannot be paid again.
 	refund_number text GENERATED ALWAYS AS ('RF' || substr(number, 3)) STORED,
-	refunded_by text,              -- the user; null if ONLINE has refused the top-up
-	cause text,
-	refunds integer NOT NULL DEFAULT 0, -- how many support has begun; ONLINE has refused all but the last
+	refunded_by text,              -- the user; null if the member has asked, or ONLINE has refused the top-up
+	cause text,                    -- 'customer', 'merchant', or 'unused': the customer's, and all or nothing
+	credits text[],                -- the txns of the store credit that the refund takes too (CR27)
+	refunds integer NOT NULL DEFAULT 0, -- how many were begun; ONLINE has refused all but the last
 	paid_out bigint CHECK (paid_out BETWEEN 0 AND amount),
 	plan text,                     -- the membership that it buys
 	expected_terms jsonb,          -- of the plan, package or bonus, to which the member has agreed

@@ -2,7 +2,7 @@
 -- design.
 --
 --   closed <──close── created ──query──> paid ──credit──> credited
---      └──a callback────^                  │ ONLINE refuses   │ support
+--      └──a callback────^                  │ ONLINE refuses   │ support, or the member
 --                                          └──> refunding <───┘
 --                                                   └──cancel or refund at ONLINE, then pay_out──> refunded
 --
@@ -12,6 +12,9 @@
 --        taken its value back.
 --   CR25 A payment is in trib-crm's data folder before its order exists at the gateway, and a renewal's before it is
 --        credited. A refund is there too. So a restore loses neither.
+--   CR27 A refund also takes the store credit that a cancellation has made of the payment. Its row and its line name
+--        that credit, so each repeat makes the same calls. The gateway pays all that these calls have taken.
+--   CR28 Without support, a member gets back only the whole of an unused payment, within seven days.
 
 -- Creates a payment, and returns its line for the file payments. Returns null if the account has ten unpaid ones.
 CREATE OR REPLACE FUNCTION crm.create_payment(
@@ -36,6 +39,39 @@ BEGIN
 	INTO line;
 	RETURN line;
 END
+$$;
+
+-- Begins the refund of a payment that is credited, and returns its new row; otherwise no row. `who` is the user, or
+-- null for the member. Locks the payment.
+CREATE OR REPLACE FUNCTION crm.begin_refund(its_number text, its_cause text, who text, at timestamptz)
+RETURNS SETOF crm.payment
+LANGUAGE sql AS $$
+	UPDATE crm.payment p
+	SET state = 'refunding', step = 'refund', due_at = at, waits_since = at, refunded_by = who, cause = its_cause,
+		credits = (SELECT c.credits FROM book.membership_credits(p.txn) c), reason = NULL, refunds = refunds + 1
+	WHERE number = its_number AND state = 'credited'
+	RETURNING *
+$$;
+
+-- Returns the line of a payment's refund for the file payments.
+CREATE OR REPLACE FUNCTION crm.refund_line(p crm.payment) RETURNS json LANGUAGE sql STABLE AS $$
+	SELECT json_strip_nulls(json_build_object(
+		'number', p.number, 'refunded_by', p.refunded_by, 'cause', p.cause, 'refunds', p.refunds,
+		'credits', p.credits
+	))
+$$;
+
+-- Returns why the member needs support for a payment's refund (CR28), or null. 'unbooked' passes by itself.
+CREATE OR REPLACE FUNCTION crm.own_refund_obstacle(p crm.payment, at timestamptz) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT CASE
+		WHEN p.gateway = 'stored_value' THEN 'no_payer'
+		WHEN p.refunds > 0 THEN 'refused'
+		WHEN p.created_at <= at - interval '7 days' THEN 'too_old'
+		WHEN book.is_closed(p.account)
+			OR book.member_page(book.remaining_account(p.account), at::date)->>'is_blocked' = 'true'
+			THEN 'blocked'
+		ELSE CASE book.is_unused(p.txn, at::date) WHEN true THEN NULL WHEN false THEN 'used' ELSE 'unbooked' END
+	END
 $$;
 
 -- Takes lines of the file payments, and creates the payments and begins the refunds that a restore has lost (CR25).
@@ -75,11 +111,11 @@ BEGIN
 			ELSE
 				UPDATE crm.payment
 				SET refunded_by = l.refunded_by, cause = l.cause, refunds = l.refunds, reason = NULL,
-					state = replace(state, 'credited', 'refunding'),
+					credits = l.credits, state = replace(state, 'credited', 'refunding'),
 					step = coalesce(step, 'refund'), due_at = at,
 					waits_since = coalesce(waits_since, at)
 				WHERE number = l.number AND refunds < l.refunds
-					AND state IN ('created', 'paid', 'credited');
+					AND (state IN ('created', 'paid', 'credited') OR step = 'refund');
 			END IF;
 			n_missing := n_missing + FOUND::integer;
 		EXCEPTION WHEN data_exception OR integrity_constraint_violation THEN
@@ -181,11 +217,14 @@ BEGIN
 		p.step := CASE WHEN p.paid_out > 0 THEN 'pay_out' END;
 	WHEN 'refund refused' THEN
 		IF value = 'order_conflict' THEN
-			-- A restore has lost a refund with the other cause.
+			-- A restore has lost a refund with another cause.
 			-- Its value has left the card, so it must be paid out.
-			SELECT CASE p.cause WHEN 'customer' THEN 'merchant' ELSE 'customer' END, retry_at, value
-			INTO p.cause, p.due_at, p.reason;
+			p.cause := CASE p.cause
+				WHEN 'merchant' THEN 'customer' WHEN 'customer' THEN 'unused' ELSE 'merchant'
+			END;
+			SELECT retry_at, value INTO p.due_at, p.reason;
 		ELSE
+			PERFORM crm.open_refund_ticket(p, at) WHERE p.refunded_by IS NULL;
 			SELECT 'credited', NULL, value, NULL, NULL
 			INTO p.state, p.step, p.reason, p.refunded_by, p.cause;
 		END IF;

@@ -57,6 +57,31 @@ BEGIN
 END
 $$;
 
+-- Returns the id of the ticket about an online payment's refund that is not closed, or null.
+CREATE OR REPLACE FUNCTION crm.refund_ticket(p crm.payment) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT min(id) FROM crm.ticket WHERE account = p.account AND payment = p.number AND state <> 'closed'
+$$;
+
+-- Opens a ticket without a text for the refund of an online payment, unless one is not closed yet. Returns its id.
+CREATE OR REPLACE FUNCTION crm.open_refund_ticket(p crm.payment, at timestamptz)
+RETURNS bigint
+LANGUAGE plpgsql AS $$
+DECLARE
+	found_id bigint := crm.refund_ticket(p);
+BEGIN
+	IF found_id IS NULL THEN
+		INSERT INTO crm.ticket (account, opened_at, waits_since, kind, state, payment)
+		VALUES (p.account, at, at, 'cancellation', 'open', p.number)
+		RETURNING id
+		INTO found_id;
+		PERFORM crm.announce_feedback(
+			p.account, jsonb_build_object('kind', 'cancellation', 'store', NULL, 'ticket', found_id), at
+		);
+	END IF;
+	RETURN found_id;
+END
+$$;
+
 -- Adds a message of the user `who`, or of the member if that is null. A repeat of the last message changes nothing.
 -- Returns null, or the error: `ticket_closed` or `ticket_full`. Locks the ticket, which must exist.
 CREATE OR REPLACE FUNCTION crm.add_ticket_message(
@@ -111,7 +136,7 @@ CREATE OR REPLACE FUNCTION crm.ticket_json(t crm.ticket) RETURNS jsonb LANGUAGE 
 	SELECT jsonb_build_object(
 		'id', t.id, 'account', crm.format_account(t.account), 'kind', t.kind, 'store', t.store,
 		'state', t.state, 'owner', t.owner, 'score', t.score, 'opened_at', crm.rfc3339(t.opened_at),
-		'waits_since', crm.rfc3339(t.waits_since),
+		'waits_since', crm.rfc3339(t.waits_since), 'payment', t.payment,
 		'messages', ARRAY(
 			SELECT jsonb_build_object(
 				'at', crm.rfc3339(m.at), 'author', m.author, 'text', encode(m.text, 'hex')

@@ -282,6 +282,7 @@ components:
         state: {enum: [open, answered, closed]}
         owner: {type: [string, 'null']}
         score: {type: [integer, 'null']}
+        payment: {type: [string, 'null'], description: The number of the online payment that the member wants back.}
         opened_at: {type: string}
         waits_since:
           type: [string, 'null']
@@ -717,6 +718,16 @@ components:
         reason: {type: [string, 'null'], description: The code of the last failure or refusal.}
         is_overdue: {type: boolean}
         refunded_by: {type: [string, 'null']}
+        is_refunded_by_member: {type: boolean, description: 'On the member''s page, so `refunded_by` is null.'}
+        membership:
+          type: [object, 'null']
+          description: Of a booked and credited payment by a gateway for a plan.
+          required: [store_credit, merchant_refund]
+          properties:
+            store_credit:
+              type: integer
+              description: What is left of the money that its cancellation has put onto the card. A refund pays it too.
+            merchant_refund: {type: integer, description: All that a refund with the cause `merchant` pays.}
 
     FollowUp:
       type: object

@@ -57,13 +57,14 @@ const showsRefusal = row => row.refusal && (row.store || row.refusal !== 'voided
 const Status = ({ of: row }) => html`<span>
   <${State} of=${row.is_overdue ? 'problem' : markOf(row)} as=${stateName(row)} />
   ${row.paid_out !== null && html`<small>${t('退回', 'Paid out')} ${money(row.paid_out)}</small>`}
+  ${row.is_refunded_by_member && html`<small>${t('会员自助退款', 'By the member')}</small>`}
   ${showsRefusal(row) && html`<small>${word('payment_refusal', row.refusal)}</small>`}
   ${showsCode(row) && html`<small>${word('payment_reason', row.reason)}</small>`}
   ${row.txn && html`<small class="phone-only">${receiptLink(row.txn)}</small>`}
 </span>`
 
-/* What would go back for each cause. A membership's refund does not depend on it. */
-async function refundsOf({ number, account }) {
+/* What would go back for each cause. A membership that was cancelled onto the card has no days left. */
+async function refundsOf({ number, account, membership }) {
   const { items } = await get('/transactions?' + new URLSearchParams({ number, account, kind: 'top_up,sale' }))
   const order = items.find(item => !item.is_cancellation)
   if (!order)
@@ -71,7 +72,7 @@ async function refundsOf({ number, account }) {
   if (order.kind === 'top_up') return get(`/transactions/${encodeURIComponent(order.txn)}/refundable`)
   const { memberships } = await get('/accounts/' + encodeURIComponent(account))
   const due = memberships.find(one => one.txn === order.txn)?.refund ?? 0
-  return { customer: due, merchant: due }
+  return { customer: due || (membership?.store_credit ?? 0), merchant: membership?.merchant_refund ?? due }
 }
 
 const confirmRefund = (row, { customer, merchant }, reload) =>

@@ -39,12 +39,19 @@ const ADVICE = {
     ),
 }
 
+const refundAdvice = ({ payment }) =>
+  t(
+    `会员申请退回在线支付 ${payment}，但无法自助退款。请在卡页面的支付记录中办理。`,
+    `The member wants the online payment ${payment} back, and cannot refund it alone. ` +
+      'Refund it among the payments on the card’s page.',
+  )
+
 const subject = ({ kind, score }) => word('ticket', kind) + (score ? t(`：${score} 分`, `: ${score} of 5`) : '')
 
 const Conversation = ({ of: ticket }) => html`<div class="free-text">
   <b>${subject(ticket)}</b>
   <small>#${ticket.id} · ${local(ticket.opened_at)}</small>
-  <p>${ADVICE[ticket.kind]?.()}</p>
+  <p>${ticket.payment ? refundAdvice(ticket) : ADVICE[ticket.kind]?.()}</p>
   ${ticket.messages.map(
     ({ at, author, text }) => html`<p>
       <small>${local(at)} · ${author ? userName(author) : t('会员', 'Member')}</small>

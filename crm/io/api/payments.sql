@@ -26,7 +26,13 @@ json_build_object(
 	'reason', coalesce((SELECT r.reason FROM crm.refund r WHERE r.id = p.refund_number), p.reason),
 	'is_overdue', crm.is_overdue(p, @now::timestamptz), 'transaction', p.transaction,
 	'refunded_by', p.refunded_by, 'package_name', book.display_name('rule', p.package),
-	'plan_name', book.display_name('rule', p.plan)
+	'plan_name', book.display_name('rule', p.plan),
+	'is_refunded_by_member', p.cause IS NOT NULL AND p.refunded_by IS NULL,
+	'membership', (
+		SELECT json_build_object('store_credit', c.store_credit, 'merchant_refund', c.merchant_refund)
+		FROM book.membership_credits(p.txn) c
+		WHERE p.plan IS NOT NULL AND p.state = 'credited' AND p.gateway <> 'stored_value'
+	)
 )
 
 -- name: list_payments(account, number, only, cursor, limit, now)
@@ -62,16 +68,15 @@ WHERE p.number = ANY (ARRAY(
 -- columns: answer, error, line
 -- No row: the account has no such payment. A repeated call changes nothing. The gateways refund for a year; after that,
 -- the value would leave the card, and nothing would be paid. `line` is for the file payments, if the refund is new.
-WITH begun AS (
-	UPDATE crm.payment p
-	SET state = 'refunding', step = 'refund', due_at = @now::timestamptz, waits_since = @now::timestamptz,
-		refunded_by = @caller, cause = @cause, reason = NULL, refunds = refunds + 1
-	WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND state = 'credited'
+WITH allowed AS MATERIALIZED (
+	SELECT number
+	FROM crm.payment
+	WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])
 		AND created_at > @now::timestamptz - interval '360 days' AND NOT book.is_closed(account)
-	RETURNING {PAYMENT} AS answer,
-		json_build_object(
-			'number', number, 'refunded_by', refunded_by, 'cause', cause, 'refunds', refunds
-		) AS line
+), begun AS (
+	SELECT {PAYMENT} AS answer, crm.refund_line(p) AS line
+	FROM allowed
+	CROSS JOIN crm.begin_refund(allowed.number, @cause, @caller, @now::timestamptz) p
 )
 SELECT coalesce((SELECT answer FROM begun), {PAYMENT}) AS answer,
 	CASE

@@ -14,8 +14,8 @@
 /* Open the file, and create it if it is missing. ERR_IO, after a message on stderr. */
 int MUST_CHECK payment_records_open(struct crmd *d);
 
-/* Append a line, and wait for the disk. Takes `columns`: those of a new payment, or the `number`, `refunded_by`,
- * `cause` and `refunds` of a refund. ERR_IO, which is logged. */
+/* Append a line, and wait for the disk. Takes `columns`: those of a new payment, or a refund's
+ * crm.refund_line(). ERR_IO, which is logged. */
 int MUST_CHECK payment_records_note(json_t *columns);
 
 /* The same for the row of crm.refund that finance has ended, which it borrows. */

@@ -29,6 +29,8 @@ struct job {
 	const struct gateway *gateway;
 	enum gateway_call call;
 	int64_t figure; /* of the outcome: a quote's price, or an agreement's next date */
+	size_t n_credits_done; /* of the step `refund` */
+	int64_t paid_out; /* by the calls of that step so far */
 };
 
 /* Each has its own jobs, so one that stalls delays no other. */
@@ -185,27 +187,31 @@ static bool is_by_gateway(const struct job *j)
 	return !gateway_has(j->row, "gateway", "stored_value");
 }
 
+/* Without a success, *ret_code is the reason. It is borrowed from the answer. */
+static enum gateway_outcome outcome_of(const struct http_result *r, const json_t *answer,
+				       const char **ret_code)
+{
+	*ret_code = json_text(json_object_get(answer, "error"), "code");
+	if (answer != NULL && r->status / 100 == 2)
+		return GATEWAY_DONE;
+	if ((*ret_code)[0] != '\0')
+		return is_refusal(r->status, *ret_code) ? GATEWAY_REFUSED : GATEWAY_FAILED;
+	*ret_code = "online_unreachable";
+	return GATEWAY_FAILED;
+}
+
 static void on_store_answer(void *ctx, const struct http_result *r)
 {
 	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
-	const char *code = json_text(json_object_get(answer, "error"), "code");
+	const char *code;
+	enum gateway_outcome outcome = outcome_of(r, answer, &code);
 	struct job *j = ctx;
-	char paid_out[24];
 
 	if (is_step(j, "credit"))
 		FAULT_POINT("crm.payment_after_credit");
 	else
 		FAULT_POINT("crm.payment_after_undo");
-	/* The `amount` of a refund is what it pays out, unless it goes back onto the card. */
-	snprintf(paid_out, sizeof(paid_out), "%lld",
-		 is_by_gateway(j) ? json_integer_value(json_object_get(answer, "amount")) : 0);
-	if (answer != NULL && r->status / 100 == 2)
-		end_step(j, GATEWAY_DONE,
-			 is_step(j, "refund") ? paid_out : json_text(answer, "txn"));
-	else if (code[0] == '\0')
-		end_step(j, GATEWAY_FAILED, "online_unreachable");
-	else
-		end_step(j, is_refusal(r->status, code) ? GATEWAY_REFUSED : GATEWAY_FAILED, code);
+	end_step(j, outcome, outcome == GATEWAY_DONE ? json_text(answer, "txn") : code);
 	json_decref(answer);
 }
 
@@ -254,22 +260,71 @@ static void call_store(struct job *j)
 				 "tender", text_of(j, "gateway"), "payment_ref",
 				 text_of(j, "transaction"), "package", optional_of(j, "package"),
 				 "expected_terms", terms_of(j));
-	} else if (is_step(j, "cancel")) {
+	} else {
 		snprintf(cancel, sizeof(cancel), "/v1/orders/%s/cancel", number);
 		path = cancel;
 		body = json_pack("{s:s}", "verb", is_sale ? "sale" : "top_up");
-	} else {
-		path = "/v1/refunds";
-		body = json_pack("{s:s, s:{s:s, s:s}, s:s, s:s}", "order_no",
-				 text_of(j, "refund_number"), "of", "store", "ONLINE", "order_no",
-				 number, "cause", text_of(j, "cause"), "operator",
-				 text_of(j, "refunded_by"));
-		/* Without an amount, a membership is refunded by its days left. */
-		if (is_sale && is_by_gateway(j) && gateway_has(j->row, "cause", "merchant"))
-			(void)json_object_set_new(body, "amount",
-						  json_integer(number_of(j, "amount")));
 	}
 	till_client_call(j->d, "POST", path, NULL, body, on_store_answer, j);
+}
+
+static void refund_next(struct job *j);
+
+/* The txn of the store credit whose refund is next. NULL: the payment's own order is next, and last. */
+static const char *next_credit(const struct job *j)
+{
+	return json_string_value(
+		json_array_get(json_object_get(j->row, "credits"), j->n_credits_done));
+}
+
+/* CR27 A refusal counts as 0, and never ends the step early: before a crash, another call may have taken value. */
+static void on_refunded(void *ctx, const struct http_result *r)
+{
+	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
+	const char *code;
+	enum gateway_outcome outcome = outcome_of(r, answer, &code);
+	struct job *j = ctx;
+	char paid_out[24];
+
+	FAULT_POINT("crm.payment_after_undo");
+	/* The `amount` of a refund is what it pays out, unless it goes back onto the card. */
+	if (outcome == GATEWAY_DONE && is_by_gateway(j))
+		j->paid_out += json_integer_value(json_object_get(answer, "amount"));
+	snprintf(paid_out, sizeof(paid_out), "%lld", (long long)j->paid_out);
+	if (outcome == GATEWAY_FAILED || strcmp(code, "order_conflict") == 0) {
+		end_step(j, outcome, code);
+	} else if (next_credit(j) != NULL) {
+		j->n_credits_done++;
+		refund_next(j);
+	} else if (outcome == GATEWAY_DONE || j->paid_out > 0) {
+		end_step(j, GATEWAY_DONE, paid_out);
+	} else {
+		end_step(j, GATEWAY_REFUSED, code);
+	}
+	json_decref(answer);
+}
+
+/* Store credit has no bonus, so its call names no cause, and is the same in each refund of the payment. */
+static void refund_next(struct job *j)
+{
+	const char *credit = next_credit(j), *number = text_of(j, "refund_number"),
+		   *user = optional_of(j, "refunded_by");
+	json_t *body;
+
+	if (credit != NULL)
+		body = json_pack("{s:s+, s:{s:s}}", "order_no", number, credit + strlen("ONLINE"),
+				 "of", "txn", credit);
+	else
+		body = json_pack("{s:s, s:{s:s, s:s}, s:s}", "order_no", number, "of", "store",
+				 "ONLINE", "order_no", order_no_of(j), "cause",
+				 gateway_has(j->row, "cause", "merchant") ? "merchant" :
+									    "customer");
+	/* CR28 With the amount, ONLINE refuses if a part was spent meanwhile. */
+	if (credit == NULL && gateway_has(j->row, "cause", "unused"))
+		(void)json_object_set(body, "amount", json_object_get(j->row, "amount"));
+	if (user != NULL)
+		(void)json_object_set_new(body, "operator", json_string(user));
+	till_client_call(j->d, "POST", "/v1/refunds", NULL, body, on_refunded, j);
 }
 
 /* Only the account can make a renewal fail. Anything else is our failure (RN7). */
@@ -331,6 +386,8 @@ static void begin_step(struct job *j)
 	}
 	if (is_step(j, "pay_out")) /* this creates its refund */
 		end_step(j, GATEWAY_OPEN, "");
+	else if (is_step(j, "refund"))
+		refund_next(j);
 	else if (is_step(j, "quote"))
 		membership_order_quote(j->d,
 				       &(struct membership_order){ .account = text_of(j, "account"),

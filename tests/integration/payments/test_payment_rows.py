@@ -71,10 +71,11 @@ class Online(RowsCase):
 
                 self.assert_row("crm.payment", state=state, step=step, paid_out=paid_out)
 
-    def test_a_refund_that_conflicts_is_repeated_with_the_other_cause(self):
+    def test_a_refund_that_conflicts_is_repeated_with_each_other_cause(self):
         self.add("refunding", "refund", cause="customer")
 
-        for code, cause in (("order_conflict", "merchant"), ("order_conflict", "customer"), ("x", None)):
+        for code, cause in (("order_conflict", "unused"), ("order_conflict", "merchant"),
+                            ("order_conflict", "customer"), ("x", None)):
             self.end_step("refused", code)
             self.assert_row("crm.payment", cause=cause)
 
@@ -124,6 +125,16 @@ class Online(RowsCase):
 
                 self.assertEqual(self.copy({"number": "OP1", "cause": "customer", "refunds": 1}), n_missing)
                 self.assert_row("crm.payment", state=state, step=step, cause="customer" if n_missing else None)
+
+    def test_the_file_s_last_refund_counts_with_the_store_credit_that_it_names(self):
+        self.add("credited", None, refunds=1, cause="merchant", credits=["ONLINE-1-7"])
+        line = self.call("crm.refund_line", record("crm.payment", **self.only_row("crm.payment") | {"refunds": 2}))
+        self.rows("UPDATE crm.payment SET refunds = 0, cause = NULL, credits = NULL RETURNING 1")
+
+        self.copy({"number": "OP1", "cause": "unused", "refunds": 1})
+        self.copy(line)
+
+        self.assert_row("crm.payment", step="refund", cause="merchant", credits=["ONLINE-1-7"])
 
     def test_the_file_restores_a_payment_unless_its_member_was_erased_over_a_day_later(self):
         for account, erased, n_missing in ((ACCOUNT, DAY, 1), (ACCOUNT, DAY + 1, 0), (OTHER_ACCOUNT, DAY + 1, 1)):
