@@ -49,6 +49,9 @@ struct page_route {
 	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
 	X("GET", "/pay.js", page_send_script, ACCESS_ACCOUNT) \
 	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
+	X("GET", "/refund", page_show_refund, ACCESS_ACCOUNT) \
+	X("POST", "/refund", page_refund, ACCESS_ACCOUNT) \
+	X("POST", "/refund/ticket", page_ask_for_refund, ACCESS_ACCOUNT) \
 	X("GET", "/memberships", page_show_plans, ACCESS_ACCOUNT) \
 	X("POST", "/membership", page_quote_membership, ACCESS_ACCOUNT) \
 	X("POST", "/membership/pay", page_pay_membership, ACCESS_ACCOUNT) \
@@ -115,6 +118,9 @@ void page_find_accounts(struct page_request *r, page_rows_handler *next);
 
 /* Sign the session in to an account, given in hex. */
 void page_sign_in(struct page_request *r, const char *account, page_rows_handler *next);
+
+/* Look for the member's payment by a gateway that has bought this top-up or sale. `next` gets its number, or no row. */
+void page_find_payment(struct page_request *r, const char *txn, page_rows_handler *next);
 
 /* Open a ticket without a text for each of these accounts, a uuid[]. */
 void page_open_requests(struct page_request *r, const char *accounts, const char *kind,

@@ -106,6 +106,20 @@ class PaymentCase(PageCase):
         return self.call("POST", f"/v1/crm/accounts/{member['account']}/payments/{number}/refund",
                          {"cause": cause, "reason": "a test"})
 
+    def refund_on_page(self, visitor, number):
+        """Confirm the member's own refund, whatever the page has offered. Returns the next page."""
+        self.chain.wait_booked()
+        return visitor.post("/refund", number=number)
+
+    def cancel_on_page(self, visitor, name):
+        """Cancel a package or membership onto the card. Returns the offer."""
+        self.chain.wait_booked()
+        offer = visitor.get(visitor.get("/cancellations").link(name))
+        page = visitor.post("/cancel", **{field: offer.values(field)[0] for field in ("id", "amount", "offer")})
+        self.assertEqual(page.status, 200, page.text)
+        self.chain.wait_booked()
+        return offer
+
     def refunded(self, number):
         """The fen that the gateway has paid back."""
         return self.gateways.refunded(self.gateways.orders[number])

@@ -3,6 +3,7 @@
 The lane's tests call the agent with its token, as an intruder in trib-crm could. A membership gets older by a change of
 its days in HQ's table, from which HQ reports them."""
 
+import contextlib
 import html
 import pathlib
 
@@ -13,7 +14,7 @@ from harness import BUILD, http, wait_until
 from member_page import PIN
 from payment_case import GATEWAYS, RULES, WHY, PaymentCase
 from payment_gateways import MERCHANTS
-from tier_rules import publish, wait_queued
+from tier_rules import publish, wait_queued, wait_reviewed
 
 TILLS = Contract(f"{BUILD}/api/openapi.json")
 PRICE = 2500
@@ -200,6 +201,18 @@ class Memberships(PaymentCase):
         return int(self.chain.sql(
             f"SELECT count(*) FROM trib.membership WHERE account = trib.parse_account('{member['account']}')")[0][0])
 
+    def match_bill(self, gateway, number):
+        """Returns the results of this payment's lines. The day's bill of an earlier test lacks them."""
+        self.chain.wait_booked()
+        for bill in self.chain.tribctl("channel", "bills"):
+            self.chain.tribctl("channel", "withdraw", str(bill["id"]), *WHY)
+        self.chain.tribctl("channel", "set", gateway, MERCHANTS[gateway], "--top-ups", "OL*", *WHY)
+        for day in self.gateways.bill_days(gateway):
+            bill = pathlib.Path(self.chain.dir, f"{gateway}-{day}")
+            bill.write_bytes(self.gateways.bill(gateway, day))
+            self.chain.tribctl_status("channel", "match", gateway, str(bill))
+        return self.chain.sql(f"SELECT result FROM book.bill_line l WHERE l::text LIKE '%{number}%' ORDER BY 1")
+
     def test_a_payment_buys_one_period_also_if_its_row_was_lost_and_matches_the_bill(self):
         member, visitor = self.visit()
         plans, changed = visitor.get("/memberships"), visitor.post("/membership/pay", plan="month", price=2400)
@@ -213,13 +226,7 @@ class Memberships(PaymentCase):
         self.assertEqual((plans.values("plan"), "price has changed" in changed.error), (["month", "silver"], True))
         self.assertEqual((self.sales_of(member), self.principal(member)), (2, 0))
         for gateway, number in zip(GATEWAYS, numbers):
-            self.chain.tribctl("channel", "set", gateway, MERCHANTS[gateway], "--top-ups", "OL*", *WHY)
-            for day in self.gateways.bill_days(gateway):
-                bill = pathlib.Path(self.chain.dir, f"{gateway}-{day}")
-                bill.write_bytes(self.gateways.bill(gateway, day))
-                self.chain.tribctl_status("channel", "match", gateway, str(bill))
-            self.assertEqual(self.chain.sql(f"SELECT result FROM book.bill_line l WHERE l::text LIKE '%{number}%'"),
-                             [["matched"]])
+            self.assertEqual(self.match_bill(gateway, number), [["matched"]])
 
     def test_only_support_refunds_a_payment_and_the_gateway_pays_it_out(self):
         member, visitor = self.visit()
@@ -239,6 +246,116 @@ class Memberships(PaymentCase):
         self.assertEqual([(error["code"], error["param"]) for error in in_store], [("bad_value", "of")] * 2)
         self.assertIn(self.refunded(numbers[0]), range(2300, 2450))  # one or two days have begun
         self.assertEqual((self.refunded(numbers[1]), self.principal(member)), (PRICE, 0))
+
+    def bought(self, visitor, gateway="wechat"):
+        """Pay for a month. Returns the payment's number."""
+        number = self.start_purchase(visitor, gateway)
+        self.pay(number)
+        self.wait_payment(number, state="credited")
+        self.chain.wait_booked()
+        return number
+
+    def cancelled(self):
+        """Returns a member who has cancelled a month onto the card, its payment's number, and that store credit."""
+        member, visitor = self.visit()
+        number = self.bought(visitor)
+        self.age(member, -20)
+        self.cancel_on_page(visitor, "金卡月卡")
+        credit = self.principal(member)
+        self.assertIn(credit, range(1000, PRICE))
+        return member, number, credit
+
+    def test_cr27_support_s_refund_pays_what_is_left_of_the_store_credit(self):
+        member, number, credit = self.cancelled()
+        self.till("/v1/sales", {"card_no": member["card_no"], "amount": 300, "pin": PIN})
+        self.chain.wait_booked()
+        shown = self.payment(number)["membership"]
+
+        self.refund(member, number)
+
+        self.wait_payment(number, state="refunded")
+        self.assertEqual((self.refunded(number), self.principal(member)), (credit - 300, 0))
+        self.assertEqual(shown, {"store_credit": credit - 300, "merchant_refund": PRICE - 300})
+
+    def test_cr27_the_merchant_s_cause_pays_the_rest_of_the_price_also_if_the_store_credit_is_spent(self):
+        member, number, credit = self.cancelled()
+        self.till("/v1/sales", {"card_no": member["card_no"], "amount": credit, "pin": PIN})
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="refunded", paid_out=PRICE - credit)
+
+    def test_cr27_a_crash_between_two_calls_pays_their_sum_once_and_the_bill_matches(self):
+        member, number, _ = self.cancelled()
+        self.chain.kill(self.chain.crm())
+        with self.chain.fault("crm.payment_after_undo:1"):
+            self.chain.start(self.chain.crm())
+
+        with contextlib.suppress(OSError):
+            self.refund(member, number, "merchant")
+        wait_until(lambda: self.chain.process("crm").pid is None)
+        self.chain.start(self.chain.crm())
+
+        self.wait_payment(number, state="refunded")
+        self.assertEqual((self.refunded(number), self.principal(member)), (PRICE, 0))
+        self.assertEqual(self.match_bill("wechat", number), [["matched"], ["refund"]])
+        self.assertNotIn(number[2:], self.chain.tribctl_status("channel", "list", "-o", "json")[1])
+
+    def test_cr27_the_lane_pays_out_no_store_credit_but_that_of_its_own_sale(self):
+        member = self.card()
+        sale = self.till("/v1/sales", {"card_no": member["card_no"], "membership": "month",
+                                       "tenders": [{"type": "wechat", "amount": PRICE, "payment_ref": "1"}]})["txn"]
+        self.chain.wait_booked()
+        credit = http(self.online["url"] + "/v1/refunds", "POST", self.online["online_token"],
+                      {"order_no": f"R{next(self.numbers)}", "of": {"txn": sale}, "to": "stored_value"}, None, 60)[2]
+
+        codes = [self.lane("/v1/refunds", order_no=f"R{next(self.numbers)}", of={"txn": txn})
+                 for txn in (credit["txn"], sale)]
+
+        self.assertEqual(codes, ["unknown_order", "bad_value"])
+
+    def test_cr28_a_member_gets_back_only_a_period_that_has_served_no_sale(self):
+        (idle, idler), (member, visitor) = self.visit(), self.visit()
+        unused, running, queued = self.bought(idler, "alipay"), self.bought(visitor), self.bought(visitor)
+        self.till("/v1/sales", {"card_no": member["card_no"], "amount": 100,
+                                "tenders": [{"type": "cash", "amount": 100}]})
+        self.last(member)
+
+        pages = [self.refund_on_page(*pair) for pair in ((idler, unused), (visitor, running), (visitor, queued))]
+
+        self.assertEqual([page.status for page in pages], [200, 409, 200])
+        for number in (unused, queued):
+            self.wait_payment(number, state="refunded", paid_out=PRICE)
+        self.assertEqual(self.last(idle)[0][:2], ["month", "t"])
+
+    def test_cr28_a_top_up_whose_tier_or_points_have_served_needs_support(self):
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+        publish(self.chain, {**RULES, **PLANS, "top_ups": [{"id": "gift", "steps": [{"paid": 1000, "points": 5}]}],
+                             "tiers": [{"name": "silver", "reach": {"top_up": 2000}}, {"name": "gold"}]})
+        sale = ("/v1/sales", {"amount": 100, "tenders": [{"type": "cash", "amount": 100}]})
+        redemption = ("/v1/points/redemptions", {"item": "cup", "points": 1, "pin": PIN})
+        for yuan, (path, order), status in (("10", sale, 200), ("20", sale, 409), ("10", redemption, 409)):
+            member, visitor = self.visit()
+            number = self.credited(visitor, yuan)
+            self.chain.wait_booked()
+            wait_reviewed(self.chain)
+            self.chain.wait_at_rest()
+            self.till(path, {"card_no": member["card_no"], **order})
+
+            self.assertEqual(self.refund_on_page(visitor, number).status, status, (yuan, path))
+
+    def test_cr28_a_campaign_s_reward_since_the_payment_needs_support(self):
+        campaign = {"id": "thanks", "name": "thanks", "trigger": "top_up", "segment": {"tags": ["nobody"]},
+                    "limit": 10, "repeat_days": 30, "reward": {"bonus": 100, "days": 30}}
+        status, answer = self.call("POST", "/v1/campaigns", {"campaign": campaign, "reason": "a test"})
+        self.assertLess(status, 300, answer)
+        member, visitor = self.visit()
+        numbers = [self.credited(visitor, "10"), self.bought(visitor)]
+
+        wait_until(lambda: self.call("POST", "/v1/campaigns/thanks/rewards", {"accounts": [member["account"]]},
+                                     self.crm_token())[0] == 200)
+
+        self.assertEqual([self.refund_on_page(visitor, number).status for number in numbers], [409, 409])
 
     def test_a_payment_that_cannot_make_its_sale_is_refunded_and_leaves_another_s_sale_alone(self):
         member, visitor = self.visit()

@@ -19,7 +19,7 @@ LARGEST_LOGO = ('<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circ
                 '</svg>').ljust(16384)
 # Routes that are no pages, or at which the flows here and in test_reception_browser.py look.
 NOT_IN_TOUR = (r"/(pay\.js|wechat|reception.*|code|proof|not-mine|register|profile|messages|privacy|cancel.*|tickets?"
-               r"|privacy-notice|survey|memberships|coupon|appointments|book)")
+               r"|privacy-notice|survey|memberships|coupon|appointments|book|refund)")
 
 
 def example(name):

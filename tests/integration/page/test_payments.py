@@ -21,7 +21,7 @@ import console_case
 from harness import http as call_http, wait_until
 from member_page import PIN, Visitor
 from page_attack import STATES, count_answered, holding, read_status
-from page_browser import AGENT
+from page_browser import AGENT, Phone
 from payment_case import GATEWAYS, WHY, PaymentCase
 
 
@@ -213,6 +213,89 @@ class Payments(PaymentCase):
         self.assertEqual(list(self.gateways.orders[number]["refunds"]), ["RF" + number[2:]])
         self.assertIn("¥300.00 back", visitor.get("/payment").text)
 
+    @pytest.mark.quick
+    def test_cr28_a_member_gets_an_unused_top_up_back_once(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "500")
+        self.chain.wait_booked()
+        payments = visitor.get(visitor.get("/cancellations").link("Refund an online payment"))
+        offer = visitor.get(payments.link("Ask for a refund"))
+
+        pages = [visitor.post("/refund", number=offer.values("number")[0]) for _ in range(2)]
+
+        self.assertRegex(offer.text, "Refund ¥500.00 .* Goes back to WeChat Pay Bonus that you lose ¥50.00")
+        self.wait_payment(number, state="refunded", refunded_by=None, is_refunded_by_member=True)
+        self.assertEqual([page.path for page in pages], [f"/payment?number={number}"] * 2)
+        self.assertEqual((self.refunded(number), self.principal(member), self.requests(member)), (50000, 0, []))
+
+    def test_cr28_an_unused_package_goes_back_also_after_its_cancellation_onto_the_card(self):
+        for is_cancelled in (False, True):
+            member, visitor = self.visit()
+            number = self.credited(visitor, "1200", package="wash")
+            if is_cancelled:
+                offer = self.cancel_on_page(visitor, "洗车卡")
+                self.assertEqual(offer.link("ask for the payment"), f"/refund?number={number}")
+            self.chain.wait_booked()
+            self.assertIn("Package that you lose 洗车卡", visitor.get(f"/refund?number={number}").text)
+
+            self.refund_on_page(visitor, number)
+
+            self.wait_payment(number, state="refunded")
+            self.assertEqual((self.refunded(number), self.principal(member)), (120000, 0))
+
+    def test_cr28_a_payment_that_is_used_old_or_of_a_blocked_card_gets_one_ticket_instead(self):
+        for text in ("is used", "seven days", "is blocked"):
+            member, visitor = self.visit()
+            number = self.credited(visitor, "10")
+            if text == "is used":
+                self.spend(member, 1)
+            elif text == "seven days":
+                self.chain.sql("UPDATE crm.payment SET created_at = created_at - interval '7 days'"
+                               f" WHERE number = '{number}'")
+            else:
+                self.chain.tribctl("card", "block", member["account"], *WHY)
+                self.pass_time(120)
+                visitor = self.prove_number(member["phone"])
+                visitor.post("/proof", pin=PIN)
+
+            refusal = self.refund_on_page(visitor, number)
+            pages = [visitor.post("/refund/ticket", number=number) for _ in range(2)]
+
+            self.assertRegex(refusal.text, f"refunded nothing.*{text}.*Ask support for a refund")
+            self.assertIn(number, pages[1].text)
+            self.assertEqual([(t["kind"], t["payment"]) for t in self.tickets(member)], [("cancellation", number)])
+            self.assertEqual(self.payment(number)["state"], "credited")
+
+    def test_cr28_another_member_s_payment_is_not_found_until_the_accounts_are_merged(self):
+        (payer, visitor), (other, stranger) = self.visit(), self.visit()
+        number = self.credited(visitor, "10")
+
+        pages = [self.refund_on_page(stranger, number), stranger.get(f"/refund?number={number}"),
+                 stranger.post("/refund/ticket", number=number), stranger.post("/refund", number="'")]
+        self.chain.tribctl("card", "merge", payer["account"], "--into", other["account"], *WHY)
+        self.chain.wait_at_rest()
+        self.refund_on_page(stranger, number)
+
+        self.assertEqual([page.status for page in pages], [404] * 4)
+        self.wait_payment(number, state="refunded", paid_out=1000)
+        self.assertEqual((self.principal(other), self.requests(other)), (0, []))
+
+    def test_cr28_what_an_offline_store_has_spent_turns_the_member_s_refund_into_a_ticket(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "100")
+        self.till("/v1/refunds", {"of": {"txn": self.spend(member, 4000)["txn"]}})
+        self.chain.wait_booked()
+
+        with self.chain.offline(self.chain.store("0101")):
+            self.spend(member, 1)
+            visitor.post("/refund", number=number)
+            self.wait_payment(number, state="refunding", reason="insufficient_here")
+        self.pass_time(60)
+
+        self.wait_payment(number, state="credited", reason="refund_exceeds_sale")
+        self.assertIn("Not refunded: our support takes over", visitor.get("/payment").text)
+        self.assertEqual(([t["payment"] for t in self.tickets(member)], self.principal(member)), ([number], 9999))
+
     def test_a_refund_waits_while_an_offline_store_holds_a_part(self):
         member, visitor = self.visit()
         number = self.credited(visitor, "100")
@@ -267,6 +350,7 @@ class Payments(PaymentCase):
             "pin": PIN})
 
         self.assertEqual((status, answer["error"]["code"], self.principal(member)), (422, "insufficient_here", 8000))
+        self.assertIn("member's page", answer["error"]["message"]["en"])
 
     def test_a_card_that_is_blocked_or_merged_during_the_payment_loses_no_money(self):
         (blocked, first), (merged, second), kept = self.visit(), self.visit(), self.card()
@@ -635,3 +719,29 @@ class Payments(PaymentCase):
                 self.press(driver, text)
 
         wait_until(lambda: self.principal(member) == 100000)
+
+    @pytest.mark.extended
+    @unittest.skipIf(console_case.lacking(), console_case.lacking())
+    def test_a_member_asks_for_two_refunds_in_chromium(self):
+        member, visitor = self.visit()
+        used = self.credited(visitor, "10")
+        self.spend(member, 100)
+        unused = self.credited(visitor, "500")
+        self.chain.wait_booked()
+        phone = Phone(self.chain, self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
+        self.addCleanup(phone.driver.quit)
+        phone.begin(self.public, "zh")
+        phone.driver.add_cookie({"name": "member", "value": visitor.cookies["member"]})
+
+        for name, number, action in (("used", used, "/refund/ticket"), ("unused", unused, "/refund")):
+            phone.driver.get(f"{self.public}/cancellations")
+            phone.look("refund-cancellations")
+            phone.follow("/payment")
+            phone.look("refund-payments")
+            phone.follow(f"/refund?number={number}")
+            phone.look(f"refund-{name}")
+            phone.submit(action)
+            phone.look(f"refund-{name}-sent")
+
+        self.wait_payment(unused, state="refunded")
+        self.assertEqual(self.requests(member), ["cancellation"])

@@ -8,10 +8,11 @@ import pytest
 
 from harness import wait_until
 from message_case import MessageChain
-from payment_case import WHY, PaymentCase
+from payment_case import RULES, WHY, PaymentCase
 from payment_gateways import MERCHANTS
 from renewal_case import PRICE, RenewalCase
 from restore_case import BackedUpChain
+from tier_rules import publish
 
 
 class RestoredChain(MessageChain, BackedUpChain):
@@ -61,6 +62,36 @@ class DatabaseAlone(PaymentCase):
         self.assertEqual([self.refunded(number) for number in (older, credited, refunded, paid)], [1000, 0, 3000, 0])
         self.assertEqual(self.chain.sql(f"SELECT expected_terms->>'bonus' FROM crm.payment WHERE number = '{paid}'"),
                          [["5000"]])
+
+    def test_cr27_a_refund_of_store_credit_and_a_member_s_own_refund_are_paid_once(self):
+        publish(self.chain, {**RULES, "tiers": [{"name": "gold"}], "memberships": [
+            {"id": "month", "name": "月卡", "tier": "gold", "months": 1, "price": PRICE}]})
+        members = [self.card() for _ in range(2)]
+        visitors = [self.sign_in(member) for member in members]
+        month = self.follow(visitors[0].post("/membership/pay", plan="month", price=PRICE, gateway="wechat"))
+        self.pay(month)
+        self.wait_payment(month, state="credited")
+        top_up = self.credited(visitors[1], "10")
+        self.chain.wait_booked()
+        dump = self.chain.dump()
+        self.cancel_on_page(visitors[0], "月卡")
+        self.gateways.faults[month] = "refuse"
+        self.refund(members[0], month, "merchant")
+        self.wait_payment(month, reason="NOT_ENOUGH")
+        self.refund_on_page(visitors[1], top_up)
+        self.wait_payment(top_up, state="refunded")
+
+        self.chain.kill(self.chain.crm())
+        del self.gateways.faults[month]
+        self.chain.restore(dump)
+        self.chain.start(self.chain.crm())
+        self.chain.wait_books()
+
+        self.wait_payment(month, state="refunded", paid_out=PRICE)
+        self.wait_payment(top_up, state="refunded", is_refunded_by_member=True)
+        self.chain.wait_in_books()
+        self.assertEqual([self.refunded(month), self.refunded(top_up), *map(self.principal, members)],
+                         [PRICE, 1000, 0, 0])
 
 
 @pytest.mark.extended

@@ -89,9 +89,13 @@ static void show_list(struct page_request *r, json_t *answer)
 		html_empty(r, ICON_WALLET,
 			   tr(r, "您没有可以退的次卡或付费会员。",
 			      "You have no package or membership to cancel."));
-	html(r, "<p class=note>%s</p>",
-	     tr(r, "如需退回卡内余额，请到门店办理，或联系客服。转卡给他人也可到门店办理。",
-		"To get your balance back, or to transfer a card to somebody, ask a store, or write to our support."));
+	html(r, "<section class=list>");
+	html_link_row(r, "/payment", ICON_RECEIPT,
+		      tr(r, "在线支付的退款", "Refund an online payment"), NULL);
+	html(r, "</section><p class=note>%s</p>",
+	     tr(r, "在门店充值的余额，请到该门店退款，或联系客服。转卡给他人可到门店办理。",
+		"To get back what you topped up in a store, ask that store, or write to our support. A "
+		"store can transfer a card to somebody."));
 	reply_with_links(r, tr(r, "退卡退款", "Cancellations and refunds"));
 }
 
@@ -127,8 +131,9 @@ static void refuse(struct page_request *r, const struct http_result *result, con
 		 strcmp(json_text(error, "param"), "to") == 0)
 		page_set_error(
 			r, 409,
-			"这笔退款不能存入卡内余额，本次未退款。请到售卡门店办理，或联系客服。",
-			"This refund cannot go onto your card. Ask the store that sold it, or write to our support.");
+			"这笔退款不能存入卡内余额，本次未退款。在线支付的，请在下方申请原路退款；门店购买的，请联系该门店或客服。",
+			"This refund cannot go onto your card. If you paid online, ask for that payment's refund "
+			"below. Otherwise ask the store that sold it, or our support.");
 	else
 		page_set_error(r, 409, "无法在线办理，本次未退款。请联系客服。",
 			       "This cannot be cancelled online. Please write to our support.");
@@ -136,6 +141,29 @@ static void refuse(struct page_request *r, const struct http_result *result, con
 }
 
 /* ---- the consequences; r->kept is the item ---- */
+
+/* No store pays out what ONLINE has sold. */
+static void add_payout_advice(struct page_request *r)
+{
+	const char *payment = json_text(r->kept, "payment");
+
+	html(r, "<section><p>%s ",
+	     tr(r, "退款将存入您的会员卡余额，长期有效。",
+		"The money goes onto your card, and never expires."));
+	if (payment[0] != '\0')
+		html(r,
+		     tr(r,
+			"如需退回微信或支付宝，请改为<a href=\"/refund?number=%s\">申请原路退款</a>。",
+			"If you want it back in your wallet, <a href=\"/refund?number=%s\">ask for the "
+			"payment's refund</a> instead."),
+		     payment);
+	else if (strncmp(json_text(r->kept, "txn"), "ONLINE-", strlen("ONLINE-")) != 0)
+		html(r, "%s",
+		     tr(r, "如需退回现金或原支付方式，请不要在此确认，改为联系售卡门店或客服。",
+			"If you want it paid out, do not confirm here, but ask the store "
+			"that sold it, or our support."));
+	html(r, "</p>");
+}
 
 static void show_offer(struct page_request *r, const json_t *quote, const char *field)
 {
@@ -146,11 +174,7 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 		html(r, "<p class=note>%s</p>",
 		     tr(r, "已没有可退的金额。", "Nothing is left to refund."));
 	} else {
-		html(r, "<section><p>%s</p>",
-		     tr(r,
-			"退款将存入您的会员卡余额，长期有效。如需退回现金或原支付方式，请不要在此确认，改为联系售卡门店或客服。",
-			"The money goes onto your card, and never expires. If you want it paid out, do not confirm "
-			"here, but ask the store that sold it, or our support."));
+		add_payout_advice(r);
 		html(r, "<p><small>%s</small></p>",
 		     tr(r,
 			"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
@@ -250,16 +274,13 @@ static void show_transferred(struct page_request *r)
 }
 
 /* ONLINE's business day may differ from HQ's, so a membership's amount comes from ONLINE. */
-static void on_items(struct page_request *r, json_t *answer)
+static void on_payment(struct page_request *r, const PGresult *rows)
 {
-	const char *id = http_query(r->req, "id");
+	const char *id = id_of(r->kept);
 
-	r->kept = find(json_object_get(answer, "packages"), id);
-	if (r->kept == NULL)
-		r->kept = find(json_object_get(answer, "memberships"), id);
-	if (r->kept == NULL)
-		page_refuse_unknown(r);
-	else if (is_package(r->kept))
+	if (PQntuples(rows) > 0)
+		(void)json_object_set_new(r->kept, "payment", json_string(pg_text(rows, 0, 0)));
+	if (is_package(r->kept))
 		show_package(r);
 	else if (json_is_true(json_object_get(r->kept, "transferred")))
 		show_transferred(r);
@@ -269,6 +290,19 @@ static void on_items(struct page_request *r, json_t *answer)
 		page_call_store(r, "/v1/refund-quotes", NULL,
 				json_pack("{s:{s:s}, s:s}", "of", "txn", id, "to", "stored_value"),
 				on_quote);
+}
+
+static void on_items(struct page_request *r, json_t *answer)
+{
+	const char *id = http_query(r->req, "id");
+
+	r->kept = find(json_object_get(answer, "packages"), id);
+	if (r->kept == NULL)
+		r->kept = find(json_object_get(answer, "memberships"), id);
+	if (r->kept == NULL)
+		page_refuse_unknown(r);
+	else
+		page_find_payment(r, json_text(r->kept, "txn"), on_payment);
 }
 
 void page_show_cancellation(struct page_request *r)

@@ -527,12 +527,28 @@ static const char *state_word(const struct page_request *r, const json_t *paymen
 	return tr(r, "未支付，已关闭", "Not paid, and closed");
 }
 
+static void add_refund_link(struct page_request *r, const json_t *p)
+{
+	if (page_int(p, "ticket") == 0)
+		html(r, "<a href=\"/refund?number=%s\">%s</a>", json_text(p, "number"),
+		     tr(r, "申请退款", "Ask for a refund"));
+	else
+		html(r, "<a href=\"/ticket?id=%s\">%s</a>", html_count(p, "ticket").text,
+		     json_is_true(json_object_get(p, "is_refused")) ?
+			     tr(r, "退款未成功，已转客服处理",
+				"Not refunded: our support takes over") :
+			     tr(r, "退款申请已提交客服", "Our support has your request"));
+}
+
 static void add_payment(struct page_request *r, const json_t *p)
 {
-	html(r,
-	     "<div class=row><span class=grow><b>%s</b><small>%s</small><small>%s %s</small></span>",
-	     state_word(r, p), json_text(p, "at"), tr(r, "单号", "No."), json_text(p, "number"));
-	html(r, "<b class=sum>%s", html_yuan(p, "amount").text);
+	html(r, "<div class=row><span class=grow><b>%s</b><small>%s %s</small><small>%s %s</small>",
+	     state_word(r, p), json_text(p, "at"),
+	     html_name(r, json_object_get(p, "names"), json_text(p, "item")), tr(r, "单号", "No."),
+	     json_text(p, "number"));
+	if (gateway_has(p, "state", "credited"))
+		add_refund_link(r, p);
+	html(r, "</span><b class=sum>%s", html_yuan(p, "amount").text);
 	if (gateway_has(p, "state", "credited") && page_int(p, "bonus") > 0)
 		html(r,
 		     tr(r, "<small class=hot>另赠 %s</small>", "<small class=hot>Bonus %s</small>"),

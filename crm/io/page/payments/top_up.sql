@@ -2,10 +2,12 @@
 -- A member's newest payments, or the one with this number unless that is null. A renewal shows once it is paid.
 SELECT json_build_object(
 	'number', number, 'at', to_char(created_at, 'YYYY-MM-DD HH24:MI'), 'amount', amount, 'state', state,
-	'paid_out', paid_out, 'bonus', expected_terms->'bonus',
+	'paid_out', paid_out, 'bonus', expected_terms->'bonus', 'ticket', crm.refund_ticket(p),
+	'is_refused', refunds > 0, 'item', coalesce(package, plan),
+	'names', book.display_name('rule', coalesce(package, plan)),
 	'age_s', extract(epoch FROM @now::timestamptz - created_at)::bigint
 )
-FROM crm.payment
+FROM crm.payment p
 WHERE account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND number = coalesce(@number, number)
 	AND (subscription IS NULL OR state NOT IN ('created', 'closed'))
 ORDER BY created_at DESC

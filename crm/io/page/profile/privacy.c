@@ -20,10 +20,12 @@ static void add_erasure(struct page_request *r, bool is_asked)
 	}
 	html(r, "<p>%s</p>",
 	     tr(r,
-		"客服会删除您的姓名、手机号和其他个人信息，此后您不能再登录本页。余额仍留在卡上；没有实体卡的会员，请先用完余额或到门店退款。交易记录依法保留。",
+		"客服会删除您的姓名、手机号和其他个人信息，此后您不能再登录本页。余额仍留在卡上；没有实体卡的会员，请先用完余额或办理退款。交易记录依法保留。",
 		"Our support deletes your name, number and other personal data. You then cannot sign in here. "
 		"Your balance stays on your card; if you have no card, spend it or have it refunded first. "
 		"The law requires us to keep the transactions."));
+	html(r, "<p><a href=/cancellations>%s</a></p>",
+	     tr(r, "退卡退款", "Cancellations and refunds"));
 	html_begin_form(r, "/forget");
 	html(r,
 	     "<label class=choice><input type=checkbox name=confirmed value=yes required>%s</label>",

@@ -188,6 +188,11 @@ static void on_ticket(struct page_request *r, const PGresult *rows)
 	note_decrypt_all(messages, "text");
 	html(r, "<section><h2>%s<small>%s</small></h2><ul>", word(r, r->kept, "state"),
 	     html_name(r, json_object_get(r->kept, "store_names"), ""));
+	if (json_text(r->kept, "payment")[0] != '\0')
+		html(r,
+		     tr(r, "<li><span>申请退回在线支付<small>单号 %s</small></span>",
+			"<li><span>The refund of an online payment<small>No. %s</small></span>"),
+		     json_text(r->kept, "payment"));
 	json_array_foreach(messages, i, message)
 	{
 		html(r, "<li><span><small>%s · %s</small>%s</span>",

@@ -27,7 +27,7 @@ SELECT crm.open_ticket(account, @kind, NULL, NULL, NULL, @now) FROM unnest(@acco
 -- name: ticket(account, id)
 -- Members do not see the names of users.
 SELECT jsonb_build_object(
-	'id', t.id, 'kind', t.kind, 'state', t.state, 'store_names', book.store_names(t.store),
+	'id', t.id, 'kind', t.kind, 'state', t.state, 'store_names', book.store_names(t.store), 'payment', t.payment,
 	'messages', ARRAY(
 		SELECT jsonb_build_object(
 			'at', to_char(m.at, 'YYYY-MM-DD HH24:MI'), 'is_own', m.author IS NULL,
