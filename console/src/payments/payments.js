@@ -63,7 +63,7 @@ const Status = ({ of: row }) => html`<span>
   ${row.txn && html`<small class="phone-only">${receiptLink(row.txn)}</small>`}
 </span>`
 
-/* What would go back for each cause. A membership that was cancelled onto the card has no days left. */
+/* What would go back for each cause. That includes what a membership's cancellation has put onto the card. */
 async function refundsOf({ number, account, membership }) {
   const { items } = await get('/transactions?' + new URLSearchParams({ number, account, kind: 'top_up,sale' }))
   const order = items.find(item => !item.is_cancellation)
@@ -72,7 +72,7 @@ async function refundsOf({ number, account, membership }) {
   if (order.kind === 'top_up') return get(`/transactions/${encodeURIComponent(order.txn)}/refundable`)
   const { memberships } = await get('/accounts/' + encodeURIComponent(account))
   const due = memberships.find(one => one.txn === order.txn)?.refund ?? 0
-  return { customer: due || (membership?.store_credit ?? 0), merchant: membership?.merchant_refund ?? due }
+  return { customer: due + (membership?.store_credit ?? 0), merchant: membership?.merchant_refund ?? due }
 }
 
 const confirmRefund = (row, { customer, merchant }, reload) =>

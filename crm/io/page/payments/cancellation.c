@@ -162,26 +162,29 @@ static void add_payout_advice(struct page_request *r)
 		     tr(r, "如需退回现金或原支付方式，请不要在此确认，改为联系售卡门店或客服。",
 			"If you want it paid out, do not confirm here, but ask the store "
 			"that sold it, or our support."));
-	html(r, "</p>");
+	html(r, "</p><p><small>%s</small></p>",
+	     tr(r,
+		"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
+		"他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限。",
+		"But what your balance paid returns as the principal and bonus that it was, with "
+		"their last days. Bonus that has expired does not return. If a package was "
+		"transferred to you, that part returns as bonus first, up to the bonus of its top-up."));
 }
 
 static void show_offer(struct page_request *r, const json_t *quote, const char *field)
 {
 	struct html_number amount = html_count(quote, field);
+	const char *nothing = tr(r, "已没有可退的金额。", "Nothing is left to refund.");
+	bool pays = page_int(quote, field) > 0;
 
 	/* A membership whose savings have reached its price can still be ended. */
-	if (strcmp(amount.text, "0") == 0 && is_package(r->kept)) {
-		html(r, "<p class=note>%s</p>",
-		     tr(r, "已没有可退的金额。", "Nothing is left to refund."));
+	if (!pays && is_package(r->kept)) {
+		html(r, "<p class=note>%s</p>", nothing);
 	} else {
-		add_payout_advice(r);
-		html(r, "<p><small>%s</small></p>",
-		     tr(r,
-			"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
-			"他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限。",
-			"But what your balance paid returns as the principal and bonus that it was, with "
-			"their last days. Bonus that has expired does not return. If a package was "
-			"transferred to you, that part returns as bonus first, up to the bonus of its top-up."));
+		if (pays)
+			add_payout_advice(r);
+		else
+			html(r, "<section><p>%s</p>", nothing);
 		html_begin_form(r, "/cancel");
 		html(r,
 		     "<input type=hidden name=id value=\"%s\"><input type=hidden name=amount value=\"%s\">",
