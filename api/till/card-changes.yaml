@@ -497,7 +497,8 @@ paths:
       summary: Merge a card's account into another one
       description: >-
         **Only for a manager's lane.** Needs both cards, and the PINs that they have. It cannot be undone. The balance
-        follows a moment after the answer.
+        follows a moment after the answer. If neither account has a member, together they may have at most
+        `anonymous_max` of paid money; more is `bad_value`.
       x-manager: true
       security: [{lane: []}, {counter: []}]
       parameters: [{$ref: '#/components/parameters/Witness'}, {$ref: '#/components/parameters/Traceparent'}]

@@ -67,6 +67,14 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 					 "HQ is recovering from a restore: try again later" },
 		[CARD_WAS_TRANSFERRED] = { CODE_BAD_VALUE, "of", "已转卡，只能由总部客服退给转入方",
 					   "it was transferred: only support at HQ refunds it, to the receiver" },
+		[CARD_MERGE_ABOVE_LIMIT] = { CODE_BAD_VALUE, "into_card_no",
+					     "合并后将超过不记名卡的限额，请先登记会员",
+					     "a card without a member may not have that much: "
+					     "register the member first" },
+		[CARD_RECEIVER_ABOVE_LIMIT] = { CODE_TRANSFER_REFUSED, NULL,
+						"转入方将超过不记名卡的限额，请先为其登记会员",
+						"a card without a member may not have that much: "
+						"register the receiver as a member first" },
 		[CARD_PAUSE_OVERLAPS] = { .code = CODE_PAUSE_OVERLAPS },
 		[CARD_PAUSE_BACKDATED] = { CODE_PAUSE_BACKDATED, "first_day", NULL, NULL },
 		[CARD_PAUSE_NO_END] = { CODE_BAD_VALUE, "last_day",

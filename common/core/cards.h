@@ -70,6 +70,8 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_HOLDER_FENCED,
 	CARD_HQ_RECOVERING,
 	CARD_WAS_TRANSFERRED, /* answers the want of a receipt or a lot: only HQ refunds it */
+	CARD_MERGE_ABOVE_LIMIT,
+	CARD_RECEIVER_ABOVE_LIMIT,
 };
 
 struct card_refusal {

@@ -1,5 +1,11 @@
 #include "hq/core/card_change.h"
 
+/* Whether the account would be above the legal limit with so much more principal (top_up_limits.h). */
+static bool is_above_limit(const struct card_side *s, int64_t more)
+{
+	return s->is_anonymous && more > s->anonymous_max - s->principal;
+}
+
 static enum card_outcome judge_merge(const struct card_case *c)
 {
 	if (!c->other.is_known || c->other.n_cards == 0)
@@ -10,6 +16,8 @@ static enum card_outcome judge_merge(const struct card_case *c)
 		return CARD_INTO_BLOCKED;
 	if (c->own.is_in_old_system || c->other.is_in_old_system)
 		return CARD_IN_OLD_SYSTEM;
+	if (c->own.is_anonymous && is_above_limit(&c->other, c->own.principal))
+		return CARD_MERGE_ABOVE_LIMIT;
 	return c->own.n_cards + c->other.n_cards > CARDS_MAX ? CARD_TOO_MANY : CARD_DONE;
 }
 
@@ -184,6 +192,8 @@ enum card_outcome transfer_decide(const struct transfer_case *c)
 		return CARD_HQ_RECOVERING;
 	if (c->quantity <= 0)
 		return CARD_NOTHING_TO_TRANSFER;
+	if (c->principal > 0 && is_above_limit(&c->receiver, c->principal))
+		return CARD_RECEIVER_ABOVE_LIMIT;
 	if (c->is_paused)
 		return CARD_PACKAGE_PAUSED;
 	if (c->farthest == CANCEL_IN_FENCED_HOST)

@@ -20,6 +20,8 @@
  * For seven days after a change that was made for a small account, a till also needs a small account for
  * a transfer, a merge, a link or a replacement. Otherwise a thief could wait for the owner's next top-up.
  *
+ * No merge and no transfer of a package leaves an account without a member above `anonymous_max`.
+ *
  * A blocked card was reported lost, so showing it proves nothing. For cards that come from an old
  * system, that system's password counts as a forgotten PIN, and a balance that is still in that
  * system counts as above the limit. */
@@ -41,6 +43,9 @@ struct card_side {
 	bool has_pin, needs_pin; /* one that can be checked; one must be set */
 	bool is_pin_given, is_pin_right;
 	bool is_unproven; /* see card_is_unproven() */
+	bool is_anonymous; /* its account is known to have no member */
+	int64_t principal,
+		anonymous_max; /* of the balance and the packages; of the account's type */
 };
 
 struct card_case {
@@ -80,6 +85,8 @@ int64_t card_change_amount(int64_t balance);
  * either served or transferred, and a membership is either refunded to the giver or transferred. */
 struct transfer_case {
 	int64_t quantity; /* the uses or days that the giver has left */
+	int64_t principal; /* what was paid for these uses; 0 for a membership */
+	struct card_side receiver;
 	bool is_repeat; /* a user at HQ asks for a transfer that was made before */
 	bool is_recovering, is_paused;
 	bool needs_approval;

@@ -1340,11 +1340,11 @@ $$;
 
 -- Returns what the account of a proposal to adjust a balance has: a row for each slice, the newest lot first, and at
 -- least one row. `why_not` says why the account cannot be adjusted, or is null. `anonymous_type` is the account's
--- type if it has no member.
+-- type if it has no member, and `in_packages` the principal of its packages.
 CREATE OR REPLACE FUNCTION trib.to_adjust(proposal bigint, of uuid)
 RETURNS TABLE (
 	request text, is_done boolean, why_not text, account uuid, holder integer, lot bigint, principal bigint,
-	bonus bigint, anonymous_type text
+	bonus bigint, anonymous_type text, in_packages bigint
 )
 LANGUAGE sql STABLE AS $$
 	SELECT p.request,
@@ -1356,7 +1356,8 @@ LANGUAGE sql STABLE AS $$
 				THEN 'account_recovering'
 		END,
 		a.account, h.node, h.lot, h.principal, h.bonus,
-		CASE WHEN NOT trib.may_have_member(a.account) THEN a.account_type END
+		CASE WHEN NOT trib.may_have_member(a.account) THEN a.account_type END,
+		trib.package_principal(trib.kin(a.account))
 	FROM (SELECT trib.request_of(x) AS request FROM trib.proposal x WHERE id = $1) p
 	LEFT JOIN trib.account a ON a.account = trib.root(of)
 	LEFT JOIN LATERAL (

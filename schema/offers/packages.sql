@@ -259,6 +259,19 @@ BEGIN
 END
 $$;
 
+-- Returns what was paid for the uses that the packages of these accounts have left. Unit 1 is value.
+CREATE OR REPLACE FUNCTION trib.package_principal(accounts uuid[])
+RETURNS bigint
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+	RETURN (
+		SELECT coalesce(sum(s.principal), 0)::bigint
+		FROM unnest(accounts) k(account),
+			LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account AND unit = 1 OFFSET 0) s
+	);
+END
+$$;
+
 -- The lots with an item that each account has had: those that were issued to it, and those that it has received.
 CREATE OR REPLACE VIEW trib.item_lot AS
 	SELECT account, lot FROM trib.lot_terms

@@ -846,7 +846,9 @@ components:
             paid: {$ref: '#/components/schemas/Minor'}
             principal:
               $ref: '#/components/schemas/Minor'
-              description: The paid money that the card has, as far as this store knows.
+              description: >-
+                The paid money that the card has, as far as this store knows. For `anonymous_max`, that includes the
+                uses that its packages have left.
             top_up_max:
               $ref: '#/components/schemas/Minor'
               description: The most that one top-up may pay onto this card.

@@ -5,8 +5,9 @@
  * ONLINE makes it. HQ checks the amount of each top-up again (G19 of hq/core/ingest.h).
  *
  * The law allows less on a card without a member (单用途商业预付卡管理办法, article 18), so
- * `anonymous_max` lowers both limits for such a card. That refuses only new money. What the chain
- * has collected already, or refunds, has the limits of a member: a refusal would not return it.
+ * `anonymous_max` lowers both limits for such a card. What was paid for the uses that its packages
+ * have left counts against that limit too. It refuses only new money. What the chain has collected
+ * already, or refunds, has the limits of a member: a refusal would not return it.
  */
 #ifndef TRIB_CORE_TOP_UP_LIMITS_H
 #define TRIB_CORE_TOP_UP_LIMITS_H
@@ -24,7 +25,7 @@ struct top_up_limits limits_of(const Trib__V1__AccountType *type, bool has_membe
 
 /* Check a top-up of `paid`. The account is taken as a whole, as far as this node knows. If it is
  * unknown whether it has a member, we assume that it has one.
- * CODE_LIMIT_EXCEEDED: facts->limits, facts->principal and facts->is_old_news are filled. */
+ * CODE_LIMIT_EXCEEDED: facts->limits, principal, in_packages and is_old_news are filled. */
 enum code limits_check(const struct till_context *t, const struct account *acc,
 		       const struct top_up_command *cmd, struct till_facts *facts);
 

@@ -25,6 +25,8 @@ static const char *failure_of(enum card_outcome outcome)
 		return "hq_recovering";
 	if (outcome == CARD_IS_REPLACED)
 		return "card_replaced";
+	if (outcome == CARD_MERGE_ABOVE_LIMIT || outcome == CARD_RECEIVER_ABOVE_LIMIT)
+		return "limit_exceeded";
 	return outcome == CARD_TOO_MANY ? "too_many_cards" :
 					  code_name(card_refusal_of(outcome).code);
 }

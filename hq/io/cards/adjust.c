@@ -19,7 +19,8 @@ enum { /* of trib.to_adjust() */
 	LOT,
 	PRINCIPAL,
 	BONUS,
-	ANONYMOUS_TYPE
+	ANONYMOUS_TYPE,
+	IN_PACKAGES
 };
 
 static struct {
@@ -75,7 +76,8 @@ static int64_t principal_max(const PGresult *rows)
 
 	if (pg_null(rows, 0, ANONYMOUS_TYPE))
 		return INT64_MAX;
-	return limit_without_member(rules_account_type(rules, pg_text(rows, 0, ANONYMOUS_TYPE)));
+	return limit_without_member(rules_account_type(rules, pg_text(rows, 0, ANONYMOUS_TYPE))) -
+	       pg_int(rows, 0, IN_PACKAGES);
 }
 
 /* Returns the code of why it is not done; "": it is. */

@@ -14,6 +14,7 @@
 
 #include "common/core/card_seal.h"
 #include "common/core/pricing/points.h"
+#include "common/core/till/top_up_limits.h"
 #include "common/io/config/config.h"
 #include "common/io/xalloc.h"
 #include "hq/core/card_change.h"
@@ -84,6 +85,14 @@ static bool is_unproven(const PGresult *r, int row)
 	return card_is_unproven(pg_int(r, row, READ_UNPROVEN_MS), hq_wall_ms());
 }
 
+static int64_t anonymous_max(const struct change *x, const PGresult *r, int row)
+{
+	const Trib__V1__RuleSet *rules = rule_sets_in_force(&x->h->rule_sets, hq_wall_ms());
+
+	return limit_without_member(
+		rules_account_type(rules, pg_text(r, row, READ_ANONYMOUS_TYPE)));
+}
+
 static struct card_side side_of(const struct change *x, const PGresult *r, int row)
 {
 	return (struct card_side){
@@ -98,6 +107,9 @@ static struct card_side side_of(const struct change *x, const PGresult *r, int r
 		.is_pin_given = pin_of(x, row) != NULL,
 		.is_pin_right = x->is_tried[row] && is_same_pin(x, r, row),
 		.is_unproven = is_unproven(r, row),
+		.is_anonymous = !pg_null(r, row, READ_ANONYMOUS_TYPE),
+		.principal = pg_int(r, row, READ_PRINCIPAL),
+		.anonymous_max = anonymous_max(x, r, row),
 	};
 }
 
@@ -336,6 +348,7 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	x->result.card = pg_uuid(rows, OWN, READ_CARD, x->card) == 0 ? x->card : NULL;
 	(void)!pg_uuid(rows, OTHER, READ_ACCOUNT, x->found[OTHER]); /* of a merge or transfer */
 	if (is_transfer(x) && x->result.outcome == CARD_DONE) {
+		x->transfer.receiver = side_of(x, rows, OTHER);
 		x->result.transfer = &x->transfer.terms;
 		x->result.holder = x->transfer.holder;
 		x->result.outcome = transfers_judge(&x->transfer, pg_text(rows, OWN, READ_TRANSFER),

@@ -2,7 +2,7 @@
 -- columns: account, is_blocked, transfer,
 --   is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
 --   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new, unproven_ms, small_changes,
---   pause_facts, today, pauses_in_year, is_pause_repeated, entries_today
+--   pause_facts, today, pauses_in_year, is_pause_repeated, entries_today, anonymous_type, principal
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
 -- means no card. `is_due` says that a block of one of the account's cards is due.
@@ -49,7 +49,10 @@ SELECT a.account,
 	(extract(epoch FROM a.unproven_at) * 1000)::int8,
 	trib.store_quota('small_changes', q.store), -- null: no limit
 	pause.facts, pause.today, pause.n_in_year AS pauses_in_year, pause.is_repeated AS is_pause_repeated,
-	pause.entries AS entries_today
+	pause.entries AS entries_today,
+	CASE WHEN NOT trib.may_have_member(a.account) THEN a.account_type END AS anonymous_type,
+	(SELECT coalesce(sum(principal), 0) FROM trib.held_by(trib.kin(a.account)))
+		+ trib.package_principal(trib.kin(a.account)) AS principal
 FROM jsonb_to_recordset(@sides::jsonb)
 	AS q(n int4, id uuid, is_card bool, last4 text, card_id text, other uuid, store int4, request text,
 		of_store text, of_incarnation int8, of_seq int8,

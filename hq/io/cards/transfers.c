@@ -184,6 +184,8 @@ enum card_outcome transfers_judge(struct transfer *t, const char *read, const ui
 		read_membership(t, row);
 	outcome = transfer_decide(&(struct transfer_case){
 		.quantity = is_owner ? t->terms.quantity : 0,
+		.principal = t->terms.has_lot ? t->terms.amount : 0,
+		.receiver = t->receiver,
 		.is_repeat = t->request->want == NULL && is_account(row, "receiver", receiver),
 		.is_recovering = json_is_true(json_object_get(row, "is_recovering")) ||
 				 recovery_is_restored(b->h->recovery),

@@ -6,6 +6,7 @@
 #define TRIB_HQ_TRANSFERS_H
 
 #include "common/core/ledger/membership.h"
+#include "hq/core/card_change.h"
 #include "hq/io/cards/cards_private.h"
 
 struct transfer {
@@ -14,6 +15,7 @@ struct transfer {
 	uint32_t incarnation;
 	uint64_t seq;
 	int64_t until_ms, recall_ms; /* by hq_mono_ms(): when HQ gives up, and recalls again */
+	struct card_side receiver; /* the caller sets it before transfers_judge() */
 
 	/* Each transfers_judge() sets the rest anew. */
 	Trib__V1__Transfer terms;

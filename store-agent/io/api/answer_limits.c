@@ -2,6 +2,7 @@
  * answer.c. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "store-agent/io/api/answer_internal.h"
 
@@ -36,7 +37,7 @@ void answer_explain_limits(const struct till_facts *f, json_t *error)
 	int64_t room = f->limits.balance_max > f->principal ? f->limits.balance_max - f->principal :
 							      0;
 	char max[MONEY_BYTES], paid[MONEY_BYTES], has[MONEY_BYTES], more[MONEY_BYTES];
-	char zh[256], en[256];
+	char zh[384], en[384];
 
 	money(f->payable, paid);
 	if (f->payable > f->limits.top_up_max) {
@@ -55,6 +56,15 @@ void answer_explain_limits(const struct till_facts *f, json_t *error)
 			"This card may have at most %s of paid money. It has %s, so at most %s can "
 			"be topped up.",
 			max, has, more);
+		if (f->in_packages > 0) {
+			money(f->in_packages, has);
+			snprintf(zh + strlen(zh), sizeof(zh) - strlen(zh),
+				 "不记名卡的次卡也计入本金（%s 元），请先登记会员。", has);
+			snprintf(
+				en + strlen(en), sizeof(en) - strlen(en),
+				" Without a member, its packages count too (%s): register the member first.",
+				has);
+		}
 	}
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }

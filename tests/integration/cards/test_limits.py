@@ -4,14 +4,15 @@ import json
 import os
 import unittest
 
-from harness import Chain
+from harness import Chain, http
 from incarnations_case import REASON
 from outputs import answer_in
 from tills import Card, Lane
 
 HOME, AWAY = "0101", "0201"
 RULES = {"name": "limits", "account_types": [{"name": "default", "top_up_max": 500000, "balance_max": 500000},
-                                             {"name": "unset"}, {"name": "small", "anonymous_max": 20000}]}
+                                             {"name": "unset"}, {"name": "small", "anonymous_max": 20000}],
+         "packages": [{"id": "cuts", "uses": 4, "list": 20000, "price": 68000}]}
 
 
 class Limits(unittest.TestCase):
@@ -87,6 +88,62 @@ class Limits(unittest.TestCase):
         self.assertEqual([adjust(card.account, "--principal", "400.01"), adjust(card.account, "--principal", "400.00"),
                           adjust(card.account, "--bonus", "5.00"), adjust(members.account, "--principal", "1000.01")],
                          ["limit_exceeded", None, None, None])
+
+    def at_till(self, path, card, code=HOME, **body):
+        """Make an order as the store's manager; returns the body of its answer."""
+        body = {"order_no": card.order_no(), "card_no": card.no, **body}
+        answer = self.chain.till(code, "POST", f"/v1/{path}", body)[2]
+        self.chain.wait_booked()
+        return answer
+
+    def buy_package(self, card, code=HOME):
+        return self.at_till("top-ups", card, code, package="cuts", paid=68000, tender="cash")
+
+    def test_packages_count_against_the_limit_of_a_card_without_a_member(self):
+        card, members = Card(self.lanes[HOME], "1010"), Card(self.lanes[HOME], "1011", member={"name": "Xu"})
+        members.top_up(500000)
+        self.buy_package(card)
+
+        refusals = [self.buy_package(card, code).get("error", {}).get("code") for code in (HOME, AWAY)]
+        adjusted = self.chain.tribctl_status("-o", "json", "account", "adjust", card.account, "--principal", "320.01",
+                                             "--yes", *REASON)[1]
+
+        self.assertEqual([*refusals, answer_in(adjusted)["outcome"].get("why")], ["limit_exceeded"] * 3)
+        self.assertIn("its packages count too (680.00)", self.assert_limited(HOME, card, 32001, 100000, 68000)["en"])
+        self.assert_done(HOME, card, 32000)
+        self.at_till("sales", card, package="cuts", uses=1)
+        self.assert_done(HOME, card, 17000)
+        self.assertNotIn("error", self.buy_package(members))
+
+    def test_no_merge_takes_a_card_without_a_member_above_its_limit(self):
+        stays, fits, extra = (Card(self.lanes[HOME], no) for no in ("1012", "1013", "1014"))
+        members = Card(self.lanes[HOME], "1015", member={"name": "Xu"})
+        fits.top_up(32000)
+        extra.top_up(1)
+        members.top_up(1)
+        self.buy_package(stays)
+
+        self.assertNotIn("error", self.at_till("cards/merge", fits, into_card_no=stays.no))
+        refusal = self.at_till("cards/merge", extra, into_card_no=stays.no)
+        hq = self.chain.hq()
+        at_hq = http(f"{hq['url']}/v1/accounts/{extra.account}/merge", "POST", hq["token"],
+                     {"into": stays.account, "reason": "a test"})[2]
+
+        for answer in (refusal, at_hq):
+            self.assertIn("register the member first", answer["error"]["detail"])
+        for card in (members, extra):  # the first one brings its member
+            self.assertNotIn("error", self.at_till("cards/merge", card, into_card_no=stays.no))
+
+    def test_no_transfer_takes_a_card_without_a_member_above_its_limit(self):
+        giver, full, fits = (Card(self.lanes[HOME], no) for no in ("1016", "1017", "1018"))
+        full.top_up(32001)
+        fits.top_up(32000)
+        txn = self.buy_package(giver)["txn"]
+
+        refused, done = (self.at_till("cards/transfer", giver, of_txn=txn, into_card_no=to.no) for to in (full, fits))
+
+        self.assertIn("register the receiver", refused["error"]["detail"])
+        self.assertNotIn("error", done)
 
     def test_a_member_s_card_may_have_500000(self):
         card = Card(self.lanes[HOME], "1002", member={"name": "Wang"})
