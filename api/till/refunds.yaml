@@ -507,6 +507,9 @@ components:
         sku: {type: string, description: Absent on another store's receipt.}
         sku_name: {$ref: '#/components/schemas/SoldName'}
         stocked: {const: true, description: The sale has taken it from the stock.}
+        service:
+          const: true
+          description: The catalog called it a service. Another store refunds such lines apart from the goods.
         staff: {type: string, description: The employee who is credited with it. Absent on another store's receipt.}
         second_staff: {$ref: '#/components/schemas/SecondStaff'}
         second_percent: {$ref: '#/components/schemas/SecondPercent'}

@@ -78,15 +78,54 @@ static int put_back(const struct receipt *of, const struct progress *p, int64_t 
 	return draft_give_back(d, of, today, before, after, &body->back, &body->n_back);
 }
 
-/* A refund counts for one store as a whole. So if it has both services and goods, the larger part decides. */
+/* What a refund has of its sale's lines. The options of a service are part of that service. */
+struct contents {
+	bool could_have_services; /* the sale has one */
+	bool has_services, returns_goods;
+};
+
+static struct contents contents_of(const Trib__V1__Sale *sale, const Trib__V1__Refund *b)
+{
+	struct contents x = { 0 };
+	bool is_of_service = false;
+
+	for (size_t i = 0; b->returned != NULL && i < sale->n_lines; i++) {
+		const Trib__V1__SaleLine *l = sale->lines[i];
+		struct line_back back = returned_by(b, i);
+
+		is_of_service = l->is_option ? is_of_service : l->is_service;
+		if (is_of_service || l->is_service) {
+			x.could_have_services = true;
+			x.has_services |= back.qty_milli != 0 || back.amount != 0;
+		} else {
+			x.returns_goods |= back.qty_milli != 0;
+		}
+	}
+	return x;
+}
+
+/* Whether the seller loses the revenue. Ingest never accepts that for a sale of goods alone. */
 static bool is_service(const Trib__V1__Entry *sale, const Trib__V1__Refund *b)
 {
-	int64_t for_services = 0;
+	struct contents x = contents_of(sale->sale, b);
 
-	for (size_t i = 0; b->returned != NULL && i < sale->sale->n_lines; i++)
-		for_services += sale->sale->lines[i]->is_service ? returned_by(b, i).amount : 0;
 	return entry_membership(sale) != NULL || entry_package(sale) != NULL ||
-	       for_services > b->amount - for_services;
+	       (x.could_have_services && !x.returns_goods);
+}
+
+/* A refund lowers the revenue of one store: that of the seller for services, and ours for goods. */
+static enum code check_contents(const struct receipt *of, const Trib__V1__Refund *b,
+				struct till_facts *facts)
+{
+	struct contents x = contents_of(of->entry->sale, b);
+
+	if (!b->has_of_node || !x.has_services || !x.returns_goods || is_service(of->entry, b))
+		return CODE_OK;
+	facts->param = "lines";
+	facts->detail = DETAIL("其他门店的服务项目和商品须分两次退：请先只退服务项目，再退其余部分",
+			       "another store's services and goods need two refunds: "
+			       "refund only the services first, and then the rest");
+	return CODE_BAD_VALUE;
 }
 
 static Trib__V1__Refund *make_body(const struct till_context *t, const struct receipt *of,
@@ -218,6 +257,8 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 		c = refund_lines(of, cmd, a, e.refund, &facts);
 	if (c == CODE_OK)
 		c = check_uses(of, e.refund->amount, &facts);
+	if (c == CODE_OK)
+		c = check_contents(of, e.refund, &facts);
 	if (draft_have_points_expired(of->entry, t->today)) {
 		e.refund->has_points_clawed_back = 0;
 		e.refund->points_clawed_back = 0;

@@ -26,6 +26,7 @@ import {
   outcome,
   returnable,
   returnsStocked,
+  servicesApart,
   slot,
   step,
   unsettled,
@@ -56,7 +57,14 @@ const mayGoToCard = () =>
   opened.receipt.account &&
   (draft().toCard || opened.quote?.paid_out.length > 0 || opened.quote?.refunded_to_payer)
 
-const chooseAll = () => choose({ isAll: !draft().isAll })
+const hasServicesFirst = () => servicesApart(opened.receipt).length > 0
+const isAllChosen = () => (hasServicesFirst() ? draft().lines.length > 0 : draft().isAll)
+
+function chooseAll() {
+  if (isAllChosen()) return choose({})
+  return choose(hasServicesFirst() ? { lines: servicesApart(opened.receipt) } : { isAll: true })
+}
+
 const toggleCard = () => edit({ toCard: !draft().toCard })
 const toggleStock = () => edit({ isNotRestocked: !draft().isNotRestocked })
 const toggleCause = () => edit({ cause: draft().cause === 'customer' ? 'merchant' : 'customer' })
@@ -156,6 +164,7 @@ function ToPayer({ receipt: { txn, tenders, refunded, state, elsewhere } }) {
 }
 
 function allInWords() {
+  if (hasServicesFirst()) return t('先退服务项目', 'The services first')
   if (kind() === 'package') return t('退次卡', 'Cancel the package')
   if (kind() === 'membership') return t('退付费会员', 'Cancel the membership')
   if (kind() === 'use') return t('全部退回', 'Undo all uses')
@@ -179,7 +188,7 @@ function StockChoice() {
 }
 
 function Choices() {
-  const { isAll, amount, toCard, cause } = draft()
+  const { amount, toCard, cause } = draft()
   const byCause = opened.quote?.by_cause
   const causeButton = id =>
     html`<${Toggle}
@@ -192,7 +201,7 @@ function Choices() {
   const ontoCard = { text: t('退到卡上', 'Onto the card'), isOn: toCard, act: toggleCard }
   return html`<div class="stack">
     <div class="choices">
-      <${Toggle} text=${allInWords()} shortcut="*" isOn=${isAll} act=${chooseAll} />
+      <${Toggle} text=${allInWords()} shortcut="*" isOn=${isAllChosen()} act=${chooseAll} />
       ${takesAmount() && html`<${Toggle} shortcut="F2" ...${byAmount} />`}
       ${mayGoToCard() && html`<${Toggle} shortcut="F4" ...${ontoCard} />`}
     </div>
@@ -203,6 +212,11 @@ function Choices() {
 
 /* What else customer and cashier must know before the refund. */
 function consequence() {
+  if (hasServicesFirst() && isAllChosen())
+    return t(
+      '其他门店的服务项目和商品须分两次退。这笔退完后，再选“全部退”退商品。',
+      'Another store\'s services and goods need two refunds. After this one, choose "All of it" for the goods.',
+    )
   if (draft().amount !== null && returnable(opened.receipt).some(line => line.stocked))
     return t('按金额退款，商品不退回库存。', 'A refund of an amount returns no goods to stock.')
   if (kind() === 'package') return t('已用次数所得的积分保留。', 'The points of the uses taken stay with the member.')

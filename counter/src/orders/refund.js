@@ -56,6 +56,14 @@ export function returnable(receipt) {
   return [{ qty: uses * PIECE, returned_qty: ((refunded * uses) / amount) * PIECE, net: amount }]
 }
 
+/* `{line, qty}` for the services that are left of another store's sale, if goods are left too. The host refunds these
+ * apart, because the seller loses their revenue. */
+export function servicesApart({ txn, lines = [] }) {
+  const left = lines.filter(one => one.returned_qty < one.qty)
+  if (isOwn(txn) || left.every(one => one.service)) return []
+  return left.filter(one => one.service).map(one => ({ line: one.line, qty: one.qty - one.returned_qty }))
+}
+
 export function chosenQty({ line, qty, returned_qty: returned, net }) {
   const { lines, amount, isAll } = draft()
   if (isAll) return qty - returned

@@ -15,6 +15,7 @@ REFUNDS = "POST /v1/refunds"
 
 @pytest.mark.extended
 class OrdersPage(PageCase):
+    catalog = CATALOG.replace("\n", ",service\n", 1) + "CUT,剪发,Haircut,ware,50,,,,,yes\n"
     rules = {**RULES, "tiers": [{"name": "gold"}],
              "promotions": [*RULES["promotions"],
                             {"id": "pair", "type": "fixed", "walk_ins": True, "sku": ["A59"], "min_qty": 2,
@@ -427,6 +428,26 @@ class OrdersPage(PageCase):
         self.dismiss("Balance\n¥4.00")
         self.assertEqual(self.receipt(txn)["refunded"], 400)
 
+    def test_another_store_s_services_are_refunded_before_its_goods(self):
+        page, card = self.page, self.number("62005550")
+        lines = [{"sku": "CUT", "qty": 1000, "amount": 5000}, {"sku": "TEA", "qty": 1000, "amount": 2000}]
+        self.chain.till("0102", "POST", "/v1/cards", {"card_no": card})
+        txn = self.chain.till("0102", "POST", "/v1/sales", {"order_no": card, "card_no": card, "lines": lines,
+                                                            "tenders": [{"type": "cash", "amount": 7000}]})[2]["txn"]
+        self.chain.wait_booked()
+
+        for choice, amount in ("The services first", "¥50.00"), ("All of it", "¥20.00"):
+            self.open(txn)
+            page.see(choice, ".receipt .choices")
+            page.press("*")
+            page.see("Hand out in cash", ".payout")
+            page.press("F4")
+            page.see("Back onto the card\n" + amount, ".payout")
+            self.confirm(amount)
+            self.dismiss(amount)
+
+        self.assertEqual(self.receipt(txn)["refunded"], 7000)
+
     def test_offline_a_walk_in_sale_is_refunded_and_a_large_top_up_is_not(self):
         page, card = self.page, self.member(300000)
         top_up = self.till(f"GET orders/{card}")["orders"][0]["txn"]
@@ -469,7 +490,7 @@ class OrdersPage(PageCase):
         wait_until(lambda: any(draft["held"] for draft in self.drafts()))
         page.js(PRINTER, "browser")
         self.addCleanup(page.js, PRINTER, "none")
-        self.addCleanup(self.publish, CATALOG, self.rules, "Oolong tea")
+        self.addCleanup(self.publish, self.catalog, self.rules, "Oolong tea")
 
         self.publish("sku,name,name_en,category,price_yuan\nTEA,米酒,Rice wine,tea,20\n",
                      {**self.rules, "promotions": []}, "Rice wine")
@@ -524,7 +545,7 @@ class OrdersPage(PageCase):
 
     def test_the_cashier_keeps_spoiled_goods_out_of_the_stock(self):
         page, levels = self.page, []
-        self.addCleanup(self.publish, CATALOG, self.rules, "Oolong tea")
+        self.addCleanup(self.publish, self.catalog, self.rules, "Oolong tea")
         self.publish("sku,name,name_en,category,price_yuan,stocked\nPEAR,香梨,Pear,,5,yes\n", self.rules, "Pear")
         self.open(self.order("sales", card_no=self.member(), lines=[{"sku": "PEAR", "qty": 3000}]))
 

@@ -373,6 +373,8 @@ static void put_lines(const struct receipt *of, struct json_writer *w)
 		put_credit(staff_credit_of(of->entry, i), w);
 		if (l->is_stocked)
 			writer_key_bool(w, "stocked", true);
+		if (l->is_service)
+			writer_key_bool(w, "service", true);
 		writer_key_int(w, "qty", l->qty_milli);
 		answer_put_line_kind(w, l);
 		writer_key_int(w, "amount", l->amount);
