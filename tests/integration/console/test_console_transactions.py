@@ -45,7 +45,7 @@ class TransactionPages(ConsoleCase):
         page.click(page.rows()[0][0])
 
         self.assertEqual([row[5] for row in rows[1:-1]], ["S", "T"])
-        for words in ("<b>li</b>", "tea", REFERENCE, "0001", "−¥25.00"):
+        for words in ("<b>li</b>", "tea", "WeChat Pay (recorded only)", REFERENCE, "0001", "−¥25.00"):
             page.see(words, ".receipt")
 
     def test_the_list_and_the_receipt_are_sound_in_both_languages_and_on_a_phone(self):

@@ -12,7 +12,7 @@ import { Proposal, waitingFor } from '../../parts/proposal.js'
 import { change } from '../filters.js'
 import { column } from '../frame.js'
 import { RefundButton } from './refund.js'
-import { kindName } from './words.js'
+import { isStorePayment, kindName } from './words.js'
 
 /* `rows` are [term, value]. One without a value is left out. */
 const Facts = ({ rows }) => html`<dl class="facts">
@@ -72,10 +72,14 @@ const lineColumns = lines =>
     column(t('实付', 'Net'), 'money', 'net'),
   ].filter(Boolean)
 
-const tenderRow = ({ tender, amount, payment_ref: reference }) => [
-  html`${word('tender', tender)} <small>${reference}</small>`,
-  money(amount),
-]
+/* A store collects a wallet's money only by a store payment. HQ and ONLINE have no counter. */
+const isRecordedOnly = (store, one) =>
+  ['wechat', 'alipay'].includes(one.tender) && !isStorePayment(one) && !['HQ', 'ONLINE'].includes(store)
+
+function tenderRow(store, one) {
+  const name = word('tender', one.tender) + (isRecordedOnly(store, one) ? t('（仅记账）', ' (recorded only)') : '')
+  return [html`${name} <small>${one.payment_ref}</small>`, money(one.amount)]
+}
 
 const discountRow = row => [
   row.rule === 'points_pay' ? t('积分抵现', 'Paid with points') : nameIn(row, 'rule'),
@@ -148,7 +152,7 @@ export const Receipt = {
             }
             <${Section} title=${t('优惠', 'Discounts')} rows=${r.discounts.map(discountRow)} />
             <${Section} title=${t('充值赠送', 'Rewards')} rows=${r.gives.map(giveRow)} />
-            <${Section} title=${t('支付方式', 'Tenders')} rows=${r.tenders.map(tenderRow)} />
+            <${Section} title=${t('支付方式', 'Tenders')} rows=${r.tenders.map(one => tenderRow(r.store, one))} />
             <${Section} title=${t('账户变动', 'Change of the account')} rows=${changeRows(r.change ?? {})} />
             <${Related} receipt=${r} />
           </div>`,

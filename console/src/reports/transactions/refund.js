@@ -9,6 +9,7 @@ import { mistake, openForm } from '../../parts/form.js'
 import { notifyError } from '../../parts/notify.js'
 import { notifyProposed, whenDone } from '../../parts/proposal.js'
 import { may } from '../../session.js'
+import { isStorePayment } from './words.js'
 
 const field = line => `line-${line.line}`
 
@@ -96,7 +97,7 @@ async function refund(txn, reload) {
 /* What the receipt's refunds and cancellations have left of it. */
 const isLeft = ({ amount, related }) => related.reduce((left, other) => left + other.amount, amount) > 0
 
-const hasStorePayment = ({ tenders }) => tenders.some(tender => tender.payment_ref?.startsWith('SP'))
+const hasStorePayment = ({ tenders }) => tenders.some(isStorePayment)
 
 export function RefundButton({ receipt, reload }) {
   if (receipt.kind !== 'sale' || receipt.is_cancellation || !may('change_cards') || !isLeft(receipt)) return null

@@ -4,6 +4,8 @@ import { t, word } from '../../language.js'
 
 export const KINDS = ['sale', 'refund', 'top_up', 'refund_top_up', 'points_redeemed']
 
+export const isStorePayment = tender => /^SP\d{7}[\dA-F]{20}$/.test(tender.payment_ref)
+
 export const cancellationName = kind => word('entry', kind) + t('撤销', ' cancelled')
 
 const isCancelOntoCard = item =>
