@@ -179,10 +179,11 @@ components:
                   it yet.
               counted_at: {$ref: '#/components/schemas/Time', description: Of the last count.}
               level_at_import:
-                type: integer
+                type: [integer, 'null']
                 description: >-
                   Of an article that was never counted: its level when its present `first_count` reached the store.
-                  That number includes these movements already. Absent: 0.
+                  That number includes these movements already. Absent: 0. Null: only an earlier host knew it, so
+                  `first_count` is of no use, and the article must be counted.
               needs_count:
                 const: true
                 description: >-

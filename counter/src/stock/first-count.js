@@ -11,11 +11,12 @@ const RECORD_MAX_LINES = 500
 const EXAMPLES = 5
 
 /* An article that was never counted began at 0, so its level is what has moved since. Above 0, it has had a delivery,
- * which the export may include already. What had moved before the import is in the export's number. */
+ * which the export may include already. What had moved before the import is in the export's number. If the host
+ * does not know how much that was, the article is left out. */
 const linesOf = (complete, items) =>
   items
     .filter(item => complete && !item.counted_at && item.level <= 0)
-    .filter(item => articleOfSku(item.sku).first_count !== undefined)
+    .filter(item => articleOfSku(item.sku).first_count !== undefined && item.level_at_import !== null)
     .map(({ sku, level, level_at_import: included = 0 }) => ({
       sku,
       qty: Math.max(0, articleOfSku(sku).first_count + level - included),

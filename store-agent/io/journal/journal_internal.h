@@ -326,7 +326,7 @@
 	  "moved_before = excluded.moved_before WHERE qty <> ?2")                                  \
 	X(FIRST_COUNT_ADD, "UPDATE first_count SET moved_before = moved_before + ?3 "              \
 			   "WHERE sku = ?1 AND ref >= ?2")                                         \
-	X(FIRST_COUNT_GET, "SELECT moved_before FROM first_count WHERE sku = ?1")                  \
+	X(FIRST_COUNT_GET, "SELECT moved_before, ref FROM first_count WHERE sku = ?1")             \
 	X(OFF_SALE_PUT, "INSERT INTO off_sale (sku, ref, is_off_sale) "                            \
 			"VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE "                               \
 			"SET ref = ?2, is_off_sale = ?3 WHERE ref < ?2")                           \

@@ -132,10 +132,11 @@ static int add_movement(struct journal *j, const Trib__V1__Entry *e, const struc
 int journal_put_first_count(struct journal *j, const char *sku, int64_t qty_milli, bool is_new)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_FIRST_COUNT_PUT);
+	int64_t old = j->incarnation > 1 ? -1 : 0;
 
 	journal_bind_text(st, 1, sku);
 	journal_bind_int(st, 2, qty_milli);
-	journal_bind_int(st, 3, is_new ? (int64_t)history_ref(j->incarnation, j->end.seq) : 0);
+	journal_bind_int(st, 3, is_new ? (int64_t)history_ref(j->incarnation, j->end.seq) : old);
 	return journal_write(j, st);
 }
 
@@ -222,10 +223,12 @@ struct journal_level journal_stock_level(struct journal *j, const struct journal
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_STOCK_GET);
 	struct journal_level level = { .is_counted = false };
 	uint32_t counted_in = 0;
+	bool has_moved_earlier = false;
 
 	journal_bind_text(st, 1, sku);
 	while (!level.is_counted && journal_row(j, st)) {
 		level.qty_milli += sqlite3_column_int64(st, 1);
+		has_moved_earlier |= sqlite3_column_int64(st, 0) < j->incarnation;
 		level.is_counted = sqlite3_column_type(st, 2) != SQLITE_NULL;
 		level.counted_ms = sqlite3_column_int64(st, 2);
 		counted_in = level.is_counted ? (uint32_t)sqlite3_column_int(st, 0) : 0;
@@ -233,8 +236,10 @@ struct journal_level journal_stock_level(struct journal *j, const struct journal
 	journal_reset(st);
 	st = journal_statement(j, JOURNAL_FIRST_COUNT_GET);
 	journal_bind_text(st, 1, sku);
-	if (!level.is_counted && journal_row(j, st))
+	if (!level.is_counted && journal_row(j, st)) {
 		level.at_import_milli = sqlite3_column_int64(st, 0);
+		level.is_import_unknown = has_moved_earlier && sqlite3_column_int64(st, 1) < 0;
+	}
 	journal_reset(st);
 	level.is_known = sums->has_own && (sums->has_history || counted_in == j->incarnation);
 	level.needs_count = sums->unended != 0 && counted_in <= sums->unended;

@@ -29,6 +29,7 @@ struct journal_level {
 	bool is_counted;
 	int64_t counted_ms;
 	int64_t at_import_milli; /* unless it is counted: the level when its `first_count` came */
+	bool is_import_unknown; /* only an earlier host knew that level */
 };
 
 /* Note an article's `first_count`, unless it has this one already; the caller commits. is_new: it has just

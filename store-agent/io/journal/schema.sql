@@ -518,7 +518,8 @@ CREATE TABLE stock_level (
 ) STRICT, WITHOUT ROWID;
 
 -- first_count: each article's `first_count` in the newest catalog. It came when the entry `ref` was the last one, so
--- its export includes the movements up to there. moved_before is the sum of those that stock_level has.
+-- its export includes the movements up to there. moved_before is the sum of those that stock_level has. ref is -1 if
+-- the number may have come to an earlier host, at a time that we do not know.
 CREATE TABLE first_count (
   sku TEXT PRIMARY KEY,
   qty INTEGER NOT NULL,

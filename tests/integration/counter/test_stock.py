@@ -408,6 +408,33 @@ class Hosts(StockCase):
 
         self.assert_level("ALL", -4)
 
+    def test_replaced_host_offers_no_first_count_that_may_include_its_sales(self):
+        def export(sold):
+            self.publish(f"sku,name,category,price_yuan,stocked,first_count\nE1,甲,ware,10,yes,{sold}\n"
+                         "E2,乙,ware,10,yes,100\n")
+
+        def levels():
+            items = wait_until(lambda: (stock := self.till("GET stock", "0102"))["complete"] and stock)["items"]
+            return {item["sku"]: (item["level"], item.get("level_at_import", 0)) for item in items}
+
+        def sell(sku):
+            self.till("POST sales", "0102", walk_in=True, lines=[{"sku": sku, "qty": 10000, "amount": 10000}],
+                      tenders=[{"type": "cash", "amount": 10000}])
+
+        self.addCleanup(self.publish, CATALOG)
+        export(100)
+        sell("E1")
+        export(90)
+        self.chain.wait_booked()
+
+        self.chain.replace("0102")
+        self.wait_rules()
+        sell("E2")
+
+        self.assertEqual(levels(), {"E1": (-10000, None), "E2": (-10000, 0)})
+        export(89)
+        self.assertEqual(levels()["E1"], (-10000, -10000))
+
     def test_replaced_host_rebuilds_levels_and_late_entries_count_in_order(self):
         card, old = self.member(), self.chain.store("0101")
         delivery = self.record("delivery", OLD=10, NEW=10, LATE=10)

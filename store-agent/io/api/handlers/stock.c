@@ -27,8 +27,12 @@ static void put_level(const struct journal_level *level, struct json_writer *w)
 	if (level->is_counted)
 		writer_key_time(w, "counted_at", level->counted_ms,
 				time_zone_offset_min(level->counted_ms));
-	if (level->at_import_milli != 0)
+	if (level->is_import_unknown) {
+		writer_key(w, "level_at_import");
+		writer_raw(w, "null");
+	} else if (level->at_import_milli != 0) {
 		writer_key_int(w, "level_at_import", level->at_import_milli);
+	}
 	if (level->needs_count)
 		writer_key_bool(w, "needs_count", true);
 }
