@@ -531,7 +531,8 @@ $$;
 
 -- Returns the fen that the memberships of an account, and of those merged with it, are worth after today. Sold days
 -- count as their refund. Imported days and those of extensions have no refund, and count at the price of their plan,
--- but at least as 1 fen each.
+-- but at least as 1 fen each. Without a price, each 30 days or part of them count as 200 yuan, as an act does in
+-- trib.count_award(). Otherwise years of a tier without a plan would be a small account.
 CREATE OR REPLACE FUNCTION trib.membership_value(of uuid)
 RETURNS bigint
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
@@ -539,14 +540,15 @@ DECLARE
 	today date := trib.chain_today();
 BEGIN
 	RETURN trib.refundable_memberships(of) + (
-		SELECT coalesce(sum(greatest(trib.price_of_days(tier, unsold), unsold)), 0)
+		SELECT coalesce(sum(CASE fen WHEN 0 THEN ceil(unsold / 30.0) * 20000 ELSE greatest(fen, unsold) END), 0)
 		FROM unnest(trib.kin(of)) k,
 			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,
 			greatest(last_day - greatest(upper(paid_days) - 1, today), 0) free_days,
 			daterange(today, greatest(today, last_day), '(]') ahead,
 			trib.count_all_days(CASE store WHEN 0 THEN paid_days * multirange(ahead) ELSE '{}' END)
 				imported,
-			LATERAL (SELECT free_days + imported) x(unsold)
+			LATERAL (SELECT free_days + imported) x(unsold),
+			trib.price_of_days(tier, unsold) fen
 		WHERE last_day > today AND last_day >= first_day
 	);
 END

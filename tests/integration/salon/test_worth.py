@@ -14,6 +14,7 @@ PIN, THIEFS = "4826", "135790"
 @pytest.mark.slow
 class Worth(SalonCase):
     rules = {**RULES, "account_types": [*RULES["account_types"], {"name": "short", "principal_days": 1}],
+             "tiers": [*RULES["tiers"], {"name": "unsold"}],
              "memberships": [*RULES["memberships"], {"id": "gold-week", "tier": "gold", "days": 7, "price": 14000},
                              {"id": "gold-trial", "tier": "gold", "days": 30, "price": 100}]}
     day = 1
@@ -27,9 +28,9 @@ class Worth(SalonCase):
         self.chain.wait_booked()
         return account
 
-    def imported(self, until):
+    def imported(self, until, tier="gold"):
         card = self.number()
-        self.hq("imports", rows=[{"card_no": card, "store": "0101", "tier": "gold", "tier_until": until}])
+        self.hq("imports", rows=[{"card_no": card, "store": "0101", "tier": tier, "tier_until": until}])
         return card
 
     def take_over(self, card, expect=200):
@@ -50,6 +51,14 @@ class Worth(SalonCase):
 
         self.hq(f"accounts/{member}/member/forget", "value_without_card")
         self.assertEqual(self.chain.sql(f"SELECT trib.worth(trib.parse_account('{self.account(days)}'))"), [["6000"]])
+
+    def test_years_of_a_tier_without_a_plan_are_no_small_account(self):
+        years, days = (self.imported(until, "unsold") for until in ("2030-01-31", f"2027-03-{self.day + 3:02}"))
+
+        self.take_over(years, "support_needed")
+        self.take_over(days)
+
+        self.assertEqual(self.chain.sql(f"SELECT trib.worth(trib.parse_account('{self.account(days)}'))"), [["20000"]])
 
     def test_free_days_and_expired_principal_keep_a_member_without_a_card(self):
         extended, expired = self.without_card(), self.without_card(account_type="short")
