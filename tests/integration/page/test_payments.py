@@ -739,7 +739,9 @@ class Payments(PaymentCase):
             phone.follow("/payment")
             phone.look("refund-payments")
             phone.follow(f"/refund?number={number}")
-            phone.look(f"refund-{name}")
+            for phone.language in ("en", "zh"):
+                phone.driver.get(f"{self.public}/refund?number={number}&lang={phone.language}")
+                phone.look(f"refund-{name}")
             phone.submit(action)
             phone.look(f"refund-{name}-sent")
 
