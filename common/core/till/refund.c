@@ -80,8 +80,8 @@ static int put_back(const struct receipt *of, const struct progress *p, int64_t 
 
 /* What a refund has of its sale's lines. The options of a service are part of that service. */
 struct contents {
-	bool could_have_services; /* the sale has one */
-	bool has_services, returns_goods;
+	bool has_services, has_goods; /* pieces or money */
+	bool returns_services; /* pieces */
 };
 
 static struct contents contents_of(const Trib__V1__Sale *sale, const Trib__V1__Refund *b)
@@ -95,10 +95,10 @@ static struct contents contents_of(const Trib__V1__Sale *sale, const Trib__V1__R
 
 		is_of_service = l->is_option ? is_of_service : l->is_service;
 		if (is_of_service || l->is_service) {
-			x.could_have_services = true;
 			x.has_services |= back.qty_milli != 0 || back.amount != 0;
+			x.returns_services |= back.qty_milli != 0;
 		} else {
-			x.returns_goods |= back.qty_milli != 0;
+			x.has_goods |= back.qty_milli != 0 || back.amount != 0;
 		}
 	}
 	return x;
@@ -110,7 +110,7 @@ static bool is_service(const Trib__V1__Entry *sale, const Trib__V1__Refund *b)
 	struct contents x = contents_of(sale->sale, b);
 
 	return entry_membership(sale) != NULL || entry_package(sale) != NULL ||
-	       (x.could_have_services && !x.returns_goods);
+	       (x.has_services && !x.has_goods);
 }
 
 /* A refund lowers the revenue of one store: that of the seller for services, and ours for goods. */
@@ -119,7 +119,7 @@ static enum code check_contents(const struct receipt *of, const Trib__V1__Refund
 {
 	struct contents x = contents_of(of->entry->sale, b);
 
-	if (!b->has_of_node || !x.has_services || !x.returns_goods || is_service(of->entry, b))
+	if (!b->has_of_node || !x.returns_services || is_service(of->entry, b))
 		return CODE_OK;
 	facts->param = "lines";
 	facts->detail = DETAIL("其他门店的服务项目和商品须分两次退：请先只退服务项目，再退其余部分",

@@ -117,19 +117,22 @@ class Pages(RefundCase):
         self.assertEqual(self.debts_since(debts), {("0101", "0102"): 11300})
         self.assertEqual(self.change_since(before), [11300, 2260, 0, 13560, -2000, -2000])
 
-    def test_services_and_goods_are_refunded_apart_elsewhere_and_an_amount_is_the_seller_s(self):
+    def test_services_and_goods_are_refunded_apart_elsewhere_and_the_seller_loses_only_services(self):
         revenue = self.revenue()
-        sale, own = (self.sell_lines(line("CUT"), line("CAKE")) for _ in range(2))
+        sale, own, later = (self.sell_lines(line("CUT"), line("CAKE")) for _ in range(3))
 
         refusal = self.refund(self.b, sale, "bad_value")
         self.refund(self.b, sale, "bad_value", lines=[{"line": 1, "qty": 1000}, {"line": 2, "qty": 1000}])
         self.refund(self.b, sale, amount=300)  # 100 of the haircut, and 200 of the cake
         self.refund(self.b, sale, lines=[{"line": 1, "qty": 1000}])
+        self.refund(self.b, sale, amount=11099)
         self.refund(self.b, sale)
         self.refund(self.a, own)
+        self.refund(self.b, later, lines=[{"line": 2, "qty": 1000}])
+        self.refund(self.b, later, amount=50)  # only the haircut is left
 
         self.assertIn("two refunds", refusal["error"]["detail"])
-        self.assertEqual([now - then for now, then in zip(self.revenue(), revenue)], [11100, -11100])
+        self.assertEqual([now - then for now, then in zip(self.revenue(), revenue)], [11400 + 16900, -11400 - 11300])
 
     @pytest.mark.slow
     def test_services_count_for_the_seller_and_cancellations_are_no_refunds(self):
