@@ -182,7 +182,7 @@ BEGIN
 				AND sum(spend) FILTER (WHERE day <= ends) >= min_amount
 				AND NOT bool_or(store IN (SELECT l.store FROM crm.late_store l))
 			FROM crm.visit
-			WHERE account = n.account
+			WHERE account = n.account AND store <> 'ONLINE' -- the joiner may yet refund it alone (CR28)
 		) IS TRUE
 		AND book.remaining_account(n.account) <> book.remaining_account(n.referrer)
 		AND book.is_new_account(n.account, n.joined_at)

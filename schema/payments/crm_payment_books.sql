@@ -46,11 +46,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 $$;
 
 -- Returns whether the member has had nothing from a top-up, package or membership that would outlast its refund (CR28).
--- Null: the order is not booked. A welcome coupon does not depend on the order, but any other reward from its day
--- on may.
+-- Null: the order is not booked, or an offline store may grant its tier. A welcome coupon does not depend on the order,
+-- but any other reward from its day on may.
 --
--- A top-up has its `gives` (4) with their `points` (3), and the `tier` (7) before it. A sale has the `tier` (8) that
--- priced it. Bit 62 marks a credit lot, into which a package's cancellation pays.
+-- A top-up has its `gives` (4) with their `points` (3), and the `tier` (7) before it. A sale has its `points_earned`
+-- (6), and the `tier` (8) that priced it. Bit 62 marks a credit lot, into which a package's cancellation pays.
 CREATE OR REPLACE FUNCTION book.is_unused(txn text, today date)
 RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
@@ -60,9 +60,14 @@ DECLARE
 	kin uuid[];
 	later bytea[];
 	is_rewarded boolean;
+	is_unused boolean;
+	gives_tier boolean;
+	own_tier bytea;
+	points bigint;
 BEGIN
 	SELECT p.*, e.account, e.amount, e.at, trib.lot_at(p.store, p.incarnation, p.seq) AS lot,
-		trib.field_of(e.bytes, trib.kind_no('top_up')) AS top_up
+		trib.field_of(e.bytes, trib.kind_no('top_up')) AS top_up,
+		trib.field_of(e.bytes, trib.kind_no('sale')) AS sale
 	INTO o
 	FROM trib.position_of_txn(txn) p
 	CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e;
@@ -91,28 +96,48 @@ BEGIN
 		FROM trib.membership_held h
 		WHERE h.account = ANY (kin) AND h.transfer_no = 0
 			AND (h.store, h.incarnation, h.seq) = (o.store, o.incarnation, o.seq);
-		RETURN FOUND AND m.refunded = 0 AND m.ended_on IS NULL AND m.given_on IS NULL
+		is_unused := FOUND AND m.refunded = 0 AND m.ended_on IS NULL AND m.given_on IS NULL
 			AND (m.first_day > today OR cardinality(later) = 0 AND NOT is_rewarded);
+		gives_tier := m.first_day <= today;
+		points := trib.int_of(o.sale, 6);
+	ELSE
+		-- After a refund, the tier that the member had before may rest on this top-up alone.
+		own_tier := CASE WHEN EXISTS (
+			SELECT
+			FROM trib.account_entry e
+			WHERE e.of = ANY (kin) AND e.at >= o.at
+				AND e.kind = ANY (trib.kind_nos('refund', 'refund_top_up'))
+		) THEN '' ELSE coalesce(trib.field_of(o.top_up, 7), '') END;
+		is_unused := NOT is_rewarded
+			AND (
+				trib.left_of_lot(kin, 1, o.lot | (1::bigint << 62)) = o.amount
+				OR EXISTS (
+					SELECT FROM trib.holding h
+					WHERE h.account = ANY (kin) AND h.lot = o.lot AND h.unit = 1
+						AND h.issued_principal + h.issued_bonus = trib.left_of_lot(kin, 1, o.lot)
+				)
+			)
+			AND NOT EXISTS (
+				SELECT
+				FROM unnest(later) entry
+				CROSS JOIN (VALUES ('sale', 8), ('top_up', 7)) k(kind, tier)
+				CROSS JOIN trib.field_of(entry, trib.kind_no(k.kind)) body
+				WHERE body IS NOT NULL AND coalesce(trib.field_of(body, k.tier), '') <> own_tier
+			);
+		gives_tier := EXISTS (
+			SELECT FROM trib.account a
+			WHERE a.account = trib.root(o.account) AND convert_to(coalesce(a.tier, ''), 'UTF8') <> own_tier
+		);
+		points := (SELECT sum(trib.int_of(give, 3)) FROM trib.fields_of(o.top_up, 4) give);
 	END IF;
 
-	RETURN NOT is_rewarded
-		AND (
-			trib.left_of_lot(kin, 1, o.lot | (1::bigint << 62)) = o.amount
-			OR EXISTS (
-				SELECT FROM trib.holding h
-				WHERE h.account = ANY (kin) AND h.lot = o.lot AND h.unit = 1
-					AND h.issued_principal + h.issued_bonus = trib.left_of_lot(kin, 1, o.lot)
-			)
-		)
-		AND trib.left_of_lot(kin, 2, NULL) >= (
-			SELECT coalesce(sum(trib.int_of(give, 3)), 0) FROM trib.fields_of(o.top_up, 4) give
-		)
-		AND NOT EXISTS (
-			SELECT
-			FROM unnest(later) entry
-			CROSS JOIN trib.field_of(entry, trib.kind_no('sale')) sale
-			WHERE sale IS NOT NULL
-				AND coalesce(trib.field_of(sale, 8), '') <> coalesce(trib.field_of(o.top_up, 7), '')
-		);
+	IF NOT is_unused OR trib.left_of_lot(kin, 2, NULL) < coalesce(points, 0) THEN
+		RETURN false;
+	END IF;
+	PERFORM
+	FROM trib.account_known k
+	JOIN trib.incarnation_status i ON i.store = k.store AND i.state = 'active'
+	WHERE gives_tier AND k.account = ANY (kin) AND k.store <> o.store AND i.last_seen < now() - interval '30 s';
+	RETURN CASE WHEN NOT FOUND THEN true END;
 END
 $$;

@@ -337,12 +337,50 @@ class Memberships(PaymentCase):
         for yuan, (path, order), status in (("10", sale, 200), ("20", sale, 409), ("10", redemption, 409)):
             member, visitor = self.visit()
             number = self.credited(visitor, yuan)
-            self.chain.wait_booked()
-            wait_reviewed(self.chain)
-            self.chain.wait_at_rest()
+            self.at_rest()
             self.till(path, {"card_no": member["card_no"], **order})
 
             self.assertEqual(self.refund_on_page(visitor, number).status, status, (yuan, path))
+
+    def at_rest(self):
+        self.chain.wait_booked()
+        wait_reviewed(self.chain)
+        self.chain.wait_at_rest()
+
+    def test_cr28_a_tier_serves_neither_a_later_top_up_nor_a_relay_of_two(self):
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+        publish(self.chain, {**RULES, **PLANS,
+                             "tiers": [{"name": "silver", "reach": {"top_up": 2000}}, {"name": "gold"}]})
+        member, visitor = self.visit()
+        first = self.credited(visitor, "20")
+        self.at_rest()
+        second = self.credited(visitor, "20")
+        self.assertEqual(self.refund_on_page(visitor, first).status, 409)
+
+        self.refund(member, first)
+        self.wait_payment(first, state="refunded")
+        self.at_rest()
+        self.till("/v1/sales", {"card_no": member["card_no"], "amount": 100,
+                                "tenders": [{"type": "cash", "amount": 100}]})
+
+        self.assertEqual(self.refund_on_page(visitor, second).status, 409)
+
+    def test_cr28_a_period_needs_its_points_and_once_it_has_begun_its_stores_online(self):
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+        publish(self.chain, {**RULES, **PLANS, "points": [{"id": "points", "points": 1, "per": 100}]})
+        member, visitor = self.visit()
+        running = self.bought(visitor)
+        self.at_rest()
+        obstacle = f"SELECT crm.own_refund_obstacle(p, now()) FROM crm.payment p WHERE number = '{running}'"
+        offline = "UPDATE trib.reported_status SET is_reporting = false, last_seen = now() - interval '1 minute'"
+        self.assertEqual([self.chain.sql(f"BEGIN; {first}; {obstacle}; ROLLBACK") for first in ("", offline)],
+                         [[[""]], [["unbooked"]]])
+
+        queued = self.bought(visitor)
+        self.at_rest()
+        self.till("/v1/points/redemptions", {"card_no": member["card_no"], "item": "cup", "points": 26, "pin": PIN})
+
+        self.assertEqual(self.refund_on_page(visitor, queued).status, 409)
 
     def test_cr28_a_campaign_s_reward_since_the_payment_needs_support(self):
         campaign = {"id": "thanks", "name": "thanks", "trigger": "top_up", "segment": {"tags": ["nobody"]},

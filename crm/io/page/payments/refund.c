@@ -102,8 +102,8 @@ static const char *obstacle_text(const struct page_request *r)
 		  "The refund of this payment has not succeeded." },
 		{ "too_old", "这笔支付已超过 7 天。", "This payment is more than seven days old." },
 		{ "blocked", "会员卡已挂失或停用。", "Your card is blocked or closed." },
-		{ "unbooked", "这笔支付正在入账，稍后可再试自助退款。",
-		  "This payment is still being booked, so you can try again soon." },
+		{ "unbooked", "这笔支付正在入账，或您去过的门店暂未联网。稍后可再试自助退款。",
+		  "This payment is still being booked, or one of your stores is offline. You can try again later." },
 	};
 
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
