@@ -22,12 +22,16 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns, for a membership's sale: the txns of its own store's refunds that have `credited` (10) money to the card,
--- what is left of that store credit, and all that a refund for the merchant's cause would pay. No row: the sale is not
--- booked.
-CREATE OR REPLACE FUNCTION book.membership_credits(txn text)
+-- what is left of that store credit, and all that a refund for the merchant's cause would pay: the rest of the price
+-- if a gateway has paid, and otherwise the days left. No row: the sale is not booked.
+CREATE OR REPLACE FUNCTION book.membership_credits(txn text, is_by_gateway boolean)
 RETURNS TABLE (credits text[], store_credit bigint, merchant_refund bigint)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT c.txns, c.rest, c.rest + m.paid - coalesce(r.refunded, 0)
+	SELECT c.txns, c.rest, CASE WHEN is_by_gateway THEN c.rest + m.paid - coalesce(r.refunded, 0) ELSE (
+		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, trib.chain_today(), 0)), 0)::bigint
+		FROM trib.membership_now n
+		WHERE (n.account, n.store, n.incarnation, n.seq) = (m.account, m.store, m.incarnation, m.seq)
+	) END
 	FROM trib.position_of_txn(txn) p
 	JOIN trib.membership m USING (store, incarnation, seq)
 	LEFT JOIN trib.receipt r USING (store, incarnation, seq)

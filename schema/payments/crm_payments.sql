@@ -48,7 +48,8 @@ RETURNS SETOF crm.payment
 LANGUAGE sql AS $$
 	UPDATE crm.payment p
 	SET state = 'refunding', step = 'refund', due_at = at, waits_since = at, refunded_by = who, cause = its_cause,
-		credits = (SELECT c.credits FROM book.membership_credits(p.txn) c), reason = NULL, refunds = refunds + 1
+		credits = (SELECT c.credits FROM book.membership_credits(p.txn, true) c), reason = NULL,
+		refunds = refunds + 1
 	WHERE number = its_number AND state = 'credited'
 	RETURNING *
 $$;

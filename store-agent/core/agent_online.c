@@ -181,6 +181,10 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
 	if (!is_own && !how->to_card)
 		return CODE_UNKNOWN_ORDER;
 	m = memberships_find(x->l->account->memberships, of, x->l->receipt_refunded);
+	/* A payment has one refund, which a cancellation for nothing would use up. */
+	if (!how->to_card && !how->is_by_merchant && !how->has_amount &&
+	    membership_refund(&m, x->t->business_day) == 0)
+		return CODE_REFUND_EXCEEDS_SALE;
 	/* Money that returns to the payer may be for days that have begun, but not for savings. */
 	if (is_membership_by_gateway(of) && !how->to_card)
 		return how->is_by_merchant || !how->has_amount ||

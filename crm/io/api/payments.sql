@@ -30,8 +30,8 @@ json_build_object(
 	'is_refunded_by_member', p.cause IS NOT NULL AND p.refunded_by IS NULL,
 	'membership', (
 		SELECT json_build_object('store_credit', c.store_credit, 'merchant_refund', c.merchant_refund)
-		FROM book.membership_credits(p.txn) c
-		WHERE p.plan IS NOT NULL AND p.state = 'credited' AND p.gateway <> 'stored_value'
+		FROM book.membership_credits(p.txn, p.gateway <> 'stored_value') c
+		WHERE p.plan IS NOT NULL AND p.state = 'credited'
 	)
 )
 

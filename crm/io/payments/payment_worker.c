@@ -29,7 +29,7 @@ struct job {
 	const struct gateway *gateway;
 	enum gateway_call call;
 	int64_t figure; /* of the outcome: a quote's price, or an agreement's next date */
-	size_t n_credits_done; /* of the step `refund` */
+	size_t n_calls_done; /* of the step `refund` */
 	int64_t paid_out; /* by the calls of that step so far */
 };
 
@@ -270,20 +270,26 @@ static void call_store(struct job *j)
 
 static void refund_next(struct job *j);
 
-/* The txn of the store credit whose refund is next. NULL: the payment's own order is next, and last. */
+/* The txn of the store credit whose refund is next. NULL: the payment's own order, which is first, or none. */
 static const char *next_credit(const struct job *j)
 {
-	return json_string_value(
-		json_array_get(json_object_get(j->row, "credits"), j->n_credits_done));
+	const json_t *credits = json_object_get(j->row, "credits");
+
+	return j->n_calls_done == 0 ?
+		       NULL :
+		       json_string_value(json_array_get(credits, j->n_calls_done - 1));
 }
 
-/* CR27 A refusal counts as 0, and never ends the step early: before a crash, another call may have taken value. */
+/* CR27 If the order has money left that ONLINE refuses, the step ends before it takes any credit. Any other refusal
+ * counts as 0, because the money stays on the card, and an earlier call may have taken value. */
 static void on_refunded(void *ctx, const struct http_result *r)
 {
 	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
 	const char *code;
 	enum gateway_outcome outcome = outcome_of(r, answer, &code);
 	struct job *j = ctx;
+	bool is_order_refused = j->n_calls_done++ == 0 && outcome == GATEWAY_REFUSED &&
+				strcmp(code, "refund_exceeds_sale") != 0;
 	char paid_out[24];
 
 	FAULT_POINT("crm.payment_after_undo");
@@ -291,10 +297,9 @@ static void on_refunded(void *ctx, const struct http_result *r)
 	if (outcome == GATEWAY_DONE && is_by_gateway(j))
 		j->paid_out += json_integer_value(json_object_get(answer, "amount"));
 	snprintf(paid_out, sizeof(paid_out), "%lld", (long long)j->paid_out);
-	if (outcome == GATEWAY_FAILED || strcmp(code, "order_conflict") == 0) {
+	if (outcome == GATEWAY_FAILED || is_order_refused || strcmp(code, "order_conflict") == 0) {
 		end_step(j, outcome, code);
 	} else if (next_credit(j) != NULL) {
-		j->n_credits_done++;
 		refund_next(j);
 	} else if (outcome == GATEWAY_DONE || j->paid_out > 0) {
 		end_step(j, GATEWAY_DONE, paid_out);

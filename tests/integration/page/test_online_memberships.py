@@ -285,6 +285,31 @@ class Memberships(PaymentCase):
 
         self.wait_payment(number, state="refunded", paid_out=PRICE - credit)
 
+    def test_cr27_a_refund_that_could_pay_nothing_or_only_a_part_leaves_the_payment_open(self):
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+        publish(self.chain, {**RULES, **PLANS, "account_types": [{"name": "default", "clawback": "refuse"}],
+                             "points": [{"id": "points", "points": 1, "per": 100}],
+                             "prices": [{"id": "half", "tiers": ["gold"], "type": "percentage", "value": 50}]})
+        saver, visitor = self.visit()
+        saved = self.bought(visitor)
+        self.at_rest()
+        self.till("/v1/sales", {"card_no": saver["card_no"], "lines": [{"sku": "cake", "qty": 1000, "amount": 6000}],
+                                "tenders": [{"type": "cash", "amount": 3000}]})
+        member, number, credit = self.cancelled()
+        self.at_rest()
+        points = self.call("GET", f"/v1/accounts/{member['account']}")[1]["points"]
+        self.till("/v1/points/redemptions", {"card_no": member["card_no"], "item": "cup", "points": points, "pin": PIN})
+        self.at_rest()
+
+        self.refund(saver, saved)
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(saved, state="credited", reason="refund_exceeds_sale")
+        self.wait_payment(number, state="credited", reason="points_short")
+        self.assertEqual(self.principal(member), credit)
+        self.refund(saver, saved, "merchant")
+        self.wait_payment(saved, state="refunded", paid_out=PRICE)
+
     def test_cr27_a_crash_between_two_calls_pays_their_sum_once_and_the_bill_matches(self):
         member, number, _ = self.cancelled()
         self.chain.kill(self.chain.crm())
