@@ -104,7 +104,7 @@ class Cancellations(PageCase):
         """Pay in cash. Returns the discount."""
         cake = {"card_no": self.member["card_no"], "lines": [{"sku": "cake", "qty": 1000, "amount": amount}]}
         due = self.chain.till("0101", "POST", "/v1/quotes", cake)[2]["payable"]
-        self.till("/v1/sales", {**cake, "tenders": [{"type": "cash", "amount": due}]})
+        self.receipt = self.till("/v1/sales", {**cake, "tenders": [{"type": "cash", "amount": due}]})["txn"]
         self.chain.wait_booked()
         return amount - due
 
@@ -128,6 +128,19 @@ class Cancellations(PageCase):
         self.assertIn("Nothing was left to refund", result.text)
         wait_until(lambda: self.account()["memberships"] == [])
         self.check_books()
+
+    def test_each_return_of_goods_makes_its_discount_due_again(self):
+        self.shop(300000)
+        receipts = [self.shop(5000) and self.receipt for _ in range(2)]
+        self.confirm(self.offer(MEMBERSHIP))
+        before = self.account()["balance"]
+
+        for receipt in receipts:
+            self.till("/v1/refunds", {"of": {"txn": receipt}})
+            self.chain.wait_at_rest()
+            self.confirm(self.offer(MEMBERSHIP))
+
+        self.assertEqual(self.account()["balance"] - before, 1000)
 
     def test_the_store_credit_is_the_sellers_debt_and_counts_for_its_cashier(self):
         def debt():

@@ -33,13 +33,14 @@ static const char *id_of(const json_t *item)
 }
 
 /* Shows that we have offered this member this amount for this item. The same offer always has the same token, so it is
- * also the order number of a membership's refund. */
+ * also the order number of a membership's refund. When goods come back, the same amount may be due again, but with
+ * lower savings. The form's field `offer` has the token and then the savings. */
 static struct contact_hash offer_token(const struct page_request *r, const char *id,
-				       const char *amount)
+				       const char *amount, const char *saved)
 {
 	char offer[ACCOUNT_TEXT_BYTES + 2 * ID_BYTES];
 
-	snprintf(offer, sizeof(offer), "%s %s %s", r->account, id, amount);
+	snprintf(offer, sizeof(offer), "%s %s %s %s", r->account, id, amount, saved);
 	return contact_key_hash("cancellation", offer);
 }
 
@@ -173,7 +174,7 @@ static void add_payout_advice(struct page_request *r)
 
 static void show_offer(struct page_request *r, const json_t *quote, const char *field)
 {
-	struct html_number amount = html_count(quote, field);
+	struct html_number amount = html_count(quote, field), saved = html_count(quote, "saved");
 	const char *nothing = tr(r, "已没有可退的金额。", "Nothing is left to refund.");
 	bool pays = page_int(quote, field) > 0;
 
@@ -189,8 +190,8 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 		html(r,
 		     "<input type=hidden name=id value=\"%s\"><input type=hidden name=amount value=\"%s\">",
 		     id_of(r->kept), amount.text);
-		html(r, "<input type=hidden name=offer value=\"%s\">",
-		     offer_token(r, id_of(r->kept), amount.text).hex);
+		html(r, "<input type=hidden name=offer value=\"%s%s\">",
+		     offer_token(r, id_of(r->kept), amount.text, saved.text).hex, saved.text);
 		html(r, "<p class=hot>%s</p>", tr(r, "确认后不能撤销。", "This cannot be undone."));
 		html_end_form(r, is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
 						       tr(r, "终止已付费的会员期并退款",
@@ -362,14 +363,15 @@ static void cancel(struct page_request *r, const char *id, json_int_t amount, co
 
 void page_cancel(struct page_request *r)
 {
-	struct contact_hash given = { 0 }, token;
-	char id[ID_BYTES], amount[16];
+	struct contact_hash token;
+	const size_t n = sizeof(token.hex) - 1;
+	char id[ID_BYTES], amount[16], given[sizeof(token.hex) + 16] = "";
 
 	(void)page_field(r, "id", id, sizeof(id)); /* no offer has an empty field */
 	(void)page_field(r, "amount", amount, sizeof(amount));
-	(void)page_field(r, "offer", given.hex, sizeof(given.hex));
-	token = offer_token(r, id, amount);
-	if (sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) != 0)
+	(void)page_field(r, "offer", given, sizeof(given));
+	token = offer_token(r, id, amount, given + n);
+	if (sodium_memcmp(given, token.hex, n) != 0)
 		page_refuse_unknown(r);
 	else
 		cancel(r, id, strtoll(amount, NULL, 10), token.hex);
