@@ -721,7 +721,7 @@ components:
         is_refunded_by_member: {type: boolean, description: 'On the member''s page, so `refunded_by` is null.'}
         membership:
           type: [object, 'null']
-          description: Of a booked and credited payment by a gateway for a plan.
+          description: Of a booked and credited payment for a plan.
           required: [store_credit, merchant_refund]
           properties:
             store_credit:

@@ -166,6 +166,9 @@ class Joiners(RenewalCase):
         self.assertEqual(rewards_after(6), [0] * 6)
         self.till("/v1/refunds", {"of": {"txn": sales[0]["txn"]}})
         self.sell(friends[0], 5000)  # it must not hide the refund
+        self.chain.sql("INSERT INTO crm.visit (account, day, store, orders, spend, taken_back)"  # this must not count
+                       " SELECT account, day, 'ONLINE', 1, 2500, 0 FROM crm.visit"
+                       f" WHERE account = '{as_uuid(friends[2]['account'])}'")
         self.hq(f"accounts/{friends[1]['account']}/merge", into=merged["account"], **WHY)
         self.hq(f"accounts/{friends[3]['account']}/merge", into=friends[4]["account"], **WHY)
         self.hq("cards/block", **card)

@@ -307,6 +307,9 @@ class Memberships(PaymentCase):
         self.wait_payment(saved, state="credited", reason="refund_exceeds_sale")
         self.wait_payment(number, state="credited", reason="points_short")
         self.assertEqual(self.principal(member), credit)
+        (days_left,), = self.chain.sql("SELECT merchant_refund FROM crm.payment, book.membership_credits(txn, false)"
+                                       f" WHERE number = '{saved}'")
+        self.assertIn(int(days_left), range(2300, 2450))  # as if the balance had paid
         self.refund(saver, saved, "merchant")
         self.wait_payment(saved, state="refunded", paid_out=PRICE)
 

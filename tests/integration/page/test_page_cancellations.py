@@ -133,14 +133,14 @@ class Cancellations(PageCase):
         self.shop(300000)
         receipts = [self.shop(5000) and self.receipt for _ in range(2)]
         self.confirm(self.offer(MEMBERSHIP))
-        before = self.account()["balance"]
+        before = self.account()["balance"]["principal"]
 
         for receipt in receipts:
             self.till("/v1/refunds", {"of": {"txn": receipt}})
             self.chain.wait_at_rest()
             self.confirm(self.offer(MEMBERSHIP))
 
-        self.assertEqual(self.account()["balance"] - before, 1000)
+        self.assertEqual(self.account()["balance"]["principal"] - before, 1000)
 
     def test_the_store_credit_is_the_sellers_debt_and_counts_for_its_cashier(self):
         def debt():
