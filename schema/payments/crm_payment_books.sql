@@ -118,7 +118,8 @@ BEGIN
 				OR EXISTS (
 					SELECT FROM trib.holding h
 					WHERE h.account = ANY (kin) AND h.lot = o.lot AND h.unit = 1
-						AND h.issued_principal + h.issued_bonus = trib.left_of_lot(kin, 1, o.lot)
+						AND h.issued_principal + h.issued_bonus
+							= trib.left_of_lot(kin, 1, o.lot)
 				)
 			)
 			AND NOT EXISTS (
