@@ -318,6 +318,7 @@ struct till_facts {
 	struct top_up_limits limits; /* that a top-up would exceed */
 	int64_t principal; /* then: paid money of the whole account, as last known */
 	int64_t in_packages; /* then: the part of `principal` that packages have, if these count */
+	bool needs_member; /* then: the limits of a member would allow it */
 	bool is_old_news; /* then: HQ may know that the top-up is within the limits */
 	bool are_top_ups_forbidden; /* CODE_NO_RULE */
 	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */

@@ -78,6 +78,7 @@ enum code limits_check(const struct till_context *t, const struct account *acc,
 		return CODE_OK;
 	}
 	facts->limits = max;
+	facts->needs_member = is_anonymous && is_within(&highest, principal, cmd);
 	if (money_add(principal, facts->in_packages, &facts->principal) < 0)
 		facts->principal = principal;
 	facts->is_old_news = is_within(&highest, here.principal, cmd);

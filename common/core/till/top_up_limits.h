@@ -25,7 +25,7 @@ struct top_up_limits limits_of(const Trib__V1__AccountType *type, bool has_membe
 
 /* Check a top-up of `paid`. The account is taken as a whole, as far as this node knows. If it is
  * unknown whether it has a member, we assume that it has one.
- * CODE_LIMIT_EXCEEDED: facts->limits, principal, in_packages and is_old_news are filled. */
+ * CODE_LIMIT_EXCEEDED: the facts from `limits` to `is_old_news` are filled. */
 enum code limits_check(const struct till_context *t, const struct account *acc,
 		       const struct top_up_command *cmd, struct till_facts *facts);
 

@@ -58,7 +58,7 @@ static void on_changed(void *call, const struct card_result *r)
 	else if (r->outcome == CARD_INTO_UNKNOWN)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, "into", NULL);
 	else if (r->outcome == CARD_MERGE_ABOVE_LIMIT)
-		call_refuse(c, no.code, "into", no.detail_zh, no.detail);
+		call_refuse(c, no.code, NULL, no.detail_zh, no.detail);
 	else if (r->outcome == CARD_HOLDER_OFFLINE && r->holder[0] != '\0')
 		refuse_offline(c, r->holder);
 	else if (no.code != CODE_OK)

@@ -37,7 +37,7 @@ void answer_explain_limits(const struct till_facts *f, json_t *error)
 	int64_t room = f->limits.balance_max > f->principal ? f->limits.balance_max - f->principal :
 							      0;
 	char max[MONEY_BYTES], paid[MONEY_BYTES], has[MONEY_BYTES], more[MONEY_BYTES];
-	char zh[384], en[384];
+	char zh[512], en[512];
 
 	money(f->payable, paid);
 	if (f->payable > f->limits.top_up_max) {
@@ -58,13 +58,19 @@ void answer_explain_limits(const struct till_facts *f, json_t *error)
 			max, has, more);
 		if (f->in_packages > 0) {
 			money(f->in_packages, has);
-			snprintf(zh + strlen(zh), sizeof(zh) - strlen(zh),
-				 "不记名卡的次卡也计入本金（%s 元），请先登记会员。", has);
-			snprintf(
-				en + strlen(en), sizeof(en) - strlen(en),
-				" Without a member, its packages count too (%s): register the member first.",
-				has);
+			snprintf(zh + strlen(zh), sizeof(zh) - strlen(zh), "其中次卡占 %s 元。",
+				 has);
+			snprintf(en + strlen(en), sizeof(en) - strlen(en),
+				 " Its packages count too (%s).", has);
 		}
+	}
+	if (f->needs_member) {
+		snprintf(
+			zh + strlen(zh), sizeof(zh) - strlen(zh),
+			"这是不记名卡的限额。如需多充，请另开会员卡，或请总部客服为此卡登记会员。");
+		snprintf(en + strlen(en), sizeof(en) - strlen(en),
+			 " That is the limit without a member. For more, open a member's card, or "
+			 "have support at HQ register a member for this one.");
 	}
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }

@@ -57,9 +57,11 @@ class Limits(unittest.TestCase):
         card = Card(self.lanes[HOME], "1001")
         card.top_up(60000)
         self.assertEqual(self.assert_limited(HOME, card, 40001, 100000, 60000), {
-            "zh": "这张卡的本金最多 1,000.00 元，现有 600.00 元，还可充值 400.00 元。",
+            "zh": "这张卡的本金最多 1,000.00 元，现有 600.00 元，还可充值 400.00 元。"
+                  "这是不记名卡的限额。如需多充，请另开会员卡，或请总部客服为此卡登记会员。",
             "en": "This card may have at most 1,000.00 of paid money. It has 600.00, so at most "
-                  "400.00 can be topped up."})
+                  "400.00 can be topped up. That is the limit without a member. For more, open a member's card, or "
+                  "have support at HQ register a member for this one."})
         self.chain.wait_booked()
         self.assert_limited(AWAY, card, 40001, 100000, 60000)  # the home's money counts
         self.assert_done(AWAY, card, 40000)
@@ -109,7 +111,7 @@ class Limits(unittest.TestCase):
                                              "--yes", *REASON)[1]
 
         self.assertEqual([*refusals, answer_in(adjusted)["outcome"].get("why")], ["limit_exceeded"] * 3)
-        self.assertIn("its packages count too (680.00)", self.assert_limited(HOME, card, 32001, 100000, 68000)["en"])
+        self.assertIn("Its packages count too (680.00)", self.assert_limited(HOME, card, 32001, 100000, 68000)["en"])
         self.assert_done(HOME, card, 32000)
         self.at_till("sales", card, package="cuts", uses=1)
         self.assert_done(HOME, card, 17000)
