@@ -9,6 +9,11 @@ function until(day) {
   return day < health.value.business_day ? t(`已于 ${day} 过期`, `expired on ${day}`) : t(`${day} 到期`, `until ${day}`)
 }
 
+function period(first, last) {
+  if (last < first) return t('已退订', 'cancelled')
+  return first > health.value.business_day ? `${first} – ${last}` : until(last)
+}
+
 /* Coupons of one rule and one last day share a row. */
 function couponRows(coupons) {
   const alike = one => coupons.filter(other => other.rule === one.rule && other.last_day === one.last_day)
@@ -28,7 +33,7 @@ const rowsOf = ({ packages = [], memberships = [], coupons = [] }) => [
   ...memberships.map(({ name, tier, first_day: first, last_day: last }) => [
     name ?? nameOf('tier', tier),
     t('付费会员', 'Membership'),
-    first > health.value.business_day ? `${first} – ${last}` : until(last),
+    period(first, last),
   ]),
   ...couponRows(coupons),
 ]

@@ -148,7 +148,7 @@ function Facts({ receipt }) {
     taken >= 0 && [t('已用次数', 'Uses taken'), `${count(taken)} / ${count(uses ?? receipt.uses)}`],
     receipt.staff && !receipt.lines?.length && [t('员工', 'Employee'), creditInWords(receipt)],
     receipt.restock === false && [t('商品', 'Goods'), t('未退回库存', 'Not restocked')],
-    first && [t('有效期', 'Period'), `${first} – ${last}`],
+    first && [t('有效期', 'Period'), last < first ? t('已退订', 'Cancelled') : `${first} – ${last}`],
     receipt.refunded > 0 && [t('已办退款', 'Refunded so far'), money(receipt.refunded), 'off'],
     receipt.of && [t('原小票', 'Original receipt'), link(receipt.of)],
     receipt.cancel_txn && [t('已撤销', 'Cancelled by'), link(receipt.cancel_txn)],
