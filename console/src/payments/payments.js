@@ -75,20 +75,35 @@ async function refundsOf({ number, account, membership }) {
   return { customer: due + (membership?.store_credit ?? 0), merchant: membership?.merchant_refund ?? due }
 }
 
+const topUpTexts = ({ amount }) => ({
+  effect: t(
+    `这笔 ${money(amount)} 的剩余部分将从卡内扣除并原路退回，赠送金一并收回。`,
+    `What is left of these ${money(amount)} leaves the card with its bonus, and returns to the payer.`,
+  ),
+  customer: t('（已消费部分按原价扣除）', ' (what was used is deducted in full)'),
+  merchant: t('（按实付比例退还）', ' (the unused part, pro rata)'),
+})
+
+const membershipTexts = () => ({
+  effect: t(
+    '这一期付费会员随即终止，退款原路退回。会员已退到卡内且未用完的钱，也一并扣除并退回。',
+    'This period ends, and its refund returns to the payer. So does what is left of a refund onto the card.',
+  ),
+  customer: t('（扣除已用天数或已享优惠，取较多者）', ' (less the days used or the savings, whichever is more)'),
+  merchant: t('（不扣已享优惠）', ' (savings are not deducted)'),
+})
+
+const textsOf = row => (row.membership ? membershipTexts() : topUpTexts(row))
+
 const confirmRefund = (row, { customer, merchant }, reload) =>
   openForm({
     title: () => t('退回在线支付', 'Refund the online payment'),
-    effect: () =>
-      t(
-        `这笔 ${money(row.amount)} 的剩余部分将从卡内扣除并原路退回，赠送金一并收回。此操作不能撤销。`,
-        `What is left of these ${money(row.amount)} leaves the card with its bonus, and returns to the payer. ` +
-          'This cannot be undone.',
-      ),
+    effect: () => textsOf(row).effect + t('此操作不能撤销。', ' This cannot be undone.'),
     details: () => html`<dl class="proposal-facts">
       <dt>${t('顾客原因可退', 'Customer’s wish')}</dt>
-      <dd>${money(customer)}${t('（已消费部分按原价扣除）', ' (what was used is deducted in full)')}</dd>
+      <dd>${money(customer)}${textsOf(row).customer}</dd>
       <dt>${t('商家原因可退', 'Our fault')}</dt>
-      <dd>${money(merchant)}${t('（按实付比例退还）', ' (the unused part, pro rata)')}</dd>
+      <dd>${money(merchant)}${textsOf(row).merchant}</dd>
     </dl>`,
     fields: [
       {
