@@ -54,8 +54,7 @@ static void reply_with_links(struct page_request *r, const char *title)
 
 /* ---- the list ---- */
 
-/* Returns how many rows the list has now. The first row opens its section. */
-static size_t add_items(struct page_request *r, json_t *items, size_t n)
+static void add_items(struct page_request *r, json_t *items)
 {
 	char path[16 + ID_BYTES], note[64];
 	json_t *item;
@@ -65,8 +64,6 @@ static size_t add_items(struct page_request *r, json_t *items, size_t n)
 	{
 		if (!is_package(item) && page_int(item, "refund") + page_int(item, "saved") == 0)
 			continue;
-		if (n++ == 0)
-			html(r, "<section class=list>");
 		if (is_package(item))
 			snprintf(note, sizeof(note), tr(r, "剩余 %s 次", "%s left"),
 				 html_count(item, "uses_left").text);
@@ -77,20 +74,13 @@ static size_t add_items(struct page_request *r, json_t *items, size_t n)
 		html_link_row(r, path, is_package(item) ? ICON_COUPON : ICON_CROWN,
 			      json_text(item, "name"), note);
 	}
-	return n;
 }
 
 static void show_list(struct page_request *r, json_t *answer)
 {
-	size_t n = add_items(r, json_object_get(answer, "packages"), 0);
-
-	if (add_items(r, json_object_get(answer, "memberships"), n) > 0)
-		html(r, "</section>");
-	else
-		html_empty(r, ICON_WALLET,
-			   tr(r, "您没有可以退的次卡或付费会员。",
-			      "You have no package or membership to cancel."));
 	html(r, "<section class=list>");
+	add_items(r, json_object_get(answer, "packages"));
+	add_items(r, json_object_get(answer, "memberships"));
 	html_link_row(r, "/payment", ICON_RECEIPT,
 		      tr(r, "在线支付的退款", "Refund an online payment"), NULL);
 	html(r, "</section><p class=note>%s</p>",
@@ -163,7 +153,10 @@ static void add_payout_advice(struct page_request *r)
 		     tr(r, "如需退回现金或原支付方式，请不要在此确认，改为联系售卡门店或客服。",
 			"If you want it paid out, do not confirm here, but ask the store "
 			"that sold it, or our support."));
-	html(r, "</p><p><small>%s</small></p>",
+	html(r, "</p>");
+	if (payment[0] != '\0')
+		return;
+	html(r, "<p><small>%s</small></p>",
 	     tr(r,
 		"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
 		"他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限。",
@@ -193,7 +186,8 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 		html(r, "<input type=hidden name=offer value=\"%s%s\">",
 		     offer_token(r, id_of(r->kept), amount.text, saved.text).hex, saved.text);
 		html(r, "<p class=hot>%s</p>", tr(r, "确认后不能撤销。", "This cannot be undone."));
-		html_end_form(r, is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
+		html_end_form(r, !pays               ? tr(r, "确认退订", "Cancel it") :
+				 is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
 						       tr(r, "终止已付费的会员期并退款",
 							  "Cancel the paid period for a refund"));
 		html(r, "</section>");
@@ -333,7 +327,7 @@ static void on_cancelled(void *ctx, const struct http_result *result)
 				       text :
 				       tr(r, "已退订，没有可退的金额。",
 					  "It is cancelled. Nothing was left to refund."));
-		page_reply(r, tr(r, "退款完成", "Cancelled"));
+		page_reply(r, tr(r, "已办理", "Cancelled"));
 	}
 	json_decref(answer);
 }
