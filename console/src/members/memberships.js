@@ -21,7 +21,10 @@ const columns = () => [
 const refundHint = memberships =>
   memberships.some(one => one.transferred)
     ? t('转入的付费会员只能由总部退款：点开该行的小票办理。', 'Only HQ refunds a transferred one: open its receipt.')
-    : t('任何门店都可以退款，已用天数与已享优惠按较高的一项扣除。', 'Any store refunds it, less the days used or the savings, whichever is more.')
+    : t(
+        '任何门店都可以退款，已用天数与已享优惠按较高的一项扣除。',
+        'Any store refunds it, less the days used or the savings, whichever is more.',
+      )
 
 export const Memberships = ({ data: { account, memberships, paid_until: paidUntil } }) =>
   html`<section class="card memberships">
