@@ -133,6 +133,7 @@ class Limits(unittest.TestCase):
 
         for answer in (refusal, at_hq):
             self.assertIn("register the member first", answer["error"]["detail"])
+        self.assertNotIn("param", at_hq["error"])  # no field is wrong
         for card in (members, extra):  # the first one brings its member
             self.assertNotIn("error", self.at_till("cards/merge", card, into_card_no=stays.no))
 

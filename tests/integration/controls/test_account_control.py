@@ -174,6 +174,19 @@ class Accounts(HqCase):
         self.approve(proposal)
         self.assertEqual(self.states(account), ["active", "active"])
 
+    def test_a_merge_above_the_limit_without_a_member_fails_when_it_is_approved(self):
+        gone, stays = self.number(), self.number()
+        accounts = [self.at_till("0101", "cards", 201, card_no=card)["account"] for card in (gone, stays)]
+        self.at_till("0101", "top-ups", 201, order_no=gone, card_no=gone, paid=60000, tender="cash")
+        self.chain.wait_booked()
+        proposal = self.expect(202, "an", f"POST accounts/{accounts[0]}/merge", {"into": accounts[1], **WHY})
+        self.at_till("0101", "top-ups", 201, order_no=stays, card_no=stays, paid=40001, tender="cash")
+        self.chain.wait_booked()
+
+        outcome = self.expect(200, "zhao", f"POST proposals/{proposal['id']}/approve")["outcome"]
+
+        self.assertEqual((outcome["why"], self.states(accounts[1])), ("limit_exceeded", ["active"]))
+
     def test_finance_changes_no_card_or_member_but_proposes_an_adjustment(self):
         (_, account), (_, other) = self.cards(2, 1)
         named, member = {"account": account}, f"accounts/{account}/member"
