@@ -188,6 +188,7 @@ class Closing(RenewalCase):
         (member,) = self.call("POST", "/v1/imports", {"reason": "a test", "rows": [{
             "card_no": "64440001", "store": B, "principal": 8000, "bonus": 500, "points": 7, "tier": "gold",
             "tier_until": "2027-12-31"}]})[1]["items"]
+        wait_until(lambda: self.at_hq(member)["tier"] == "gold")
 
         with self.costing({B: 8000, "HQ": -8000}):
             preview = self.at_hq(member, "/closing")
@@ -195,7 +196,7 @@ class Closing(RenewalCase):
 
         self.assertEqual(preview["voided_days"], 305)
         self.assertEqual(self.left(member), ("closed", 0))
-        wait_until(lambda: self.at_hq(member)["tier_until"] == "2027-03-01")
+        wait_until(lambda: self.at_hq(member)["tier"] == "")
 
     def test_an_offline_holder_or_another_amount_refuses_it_and_nothing_changes(self):
         member = self.card(3000)

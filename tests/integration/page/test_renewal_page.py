@@ -84,12 +84,13 @@ class BadInput(RenewalCase):
 
         wait_until(lambda: member["visitor"].get("/renewal").values("offer"))
 
-    def test_a_refunded_period_is_listed_until_its_last_day_but_is_not_offered(self):
+    def test_a_refunded_period_is_neither_listed_nor_offered(self):
         member = self.holder()
+        self.assertIn("金卡月卡 2027-03-01", member["visitor"].get("/coupons").text)
 
         self.till("/v1/refunds", {"of": {"txn": member["txn"]}})
 
-        wait_until(lambda: "金卡月卡 2027-03-01 to 2027-03-01" in member["visitor"].get("/coupons").text)
+        wait_until(lambda: "金卡月卡 2027-03-01" not in member["visitor"].get("/coupons").text)
         self.assertEqual(member["visitor"].get("/renewal").values("offer"), [])
 
     def test_a_second_subscription_is_refused(self):
