@@ -90,6 +90,8 @@ class Limits(unittest.TestCase):
         self.assertEqual([adjust(card.account, "--principal", "400.01"), adjust(card.account, "--principal", "400.00"),
                           adjust(card.account, "--bonus", "5.00"), adjust(members.account, "--principal", "1000.01")],
                          ["limit_exceeded", None, None, None])
+        self.assertEqual([self.chain.tribctl("account", "show", one.account)["balance_max"] for one in (card, members)],
+                         [100000, 500000])
 
     def at_till(self, path, card, code=HOME, **body):
         """Make an order as the store's manager; returns the body of its answer."""
