@@ -241,7 +241,7 @@ class Receipts(PageCase):
         self.page.press("F9")
         self.page.click("Ten teas", "dialog b")
         self.page.press(" ")
-        self.page.wait_for(".shares")
+        self.page.see("268.60", ".payment header")
         self.page.press("F1", "200", "Enter")
 
         self.assertEqual(self.printer.next_job()[1:], (1, [], False))
