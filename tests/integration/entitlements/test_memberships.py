@@ -968,7 +968,6 @@ class LateMerges(MembershipsCase):
         self.change(self.a, "merge", card_no=expired, into_card_no=also_expired)
         self.change(self.a, "merge", card_no=gone, into_card_no=stays)
         merged = self.agreed(stays, self.a, tier="gold")
-        wait_queued(self.chain)
         months = [self.in_month(second, month) for month in ("2027-03", "2027-04", "2028-03")]
         self.turn_to("2027-05-09")  # 60 days of `first` and `short`
         self.change(self.a, "merge", card_no=stays, into_card_no=third)

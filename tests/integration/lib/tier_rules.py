@@ -26,10 +26,12 @@ def publish(chain, rules):
 
 
 def wait_queued(chain):
-    """Wait until SQL has the queues of all booked memberships. wait_reviewed() may take a minute longer, because an
-    entry of HQ's own does not wake the tier review."""
-    wait_until(lambda: not chain.sql("SELECT 1 FROM trib.tier_top_up UNION SELECT 1 FROM trib.tier_review_due"),
-               60, "the memberships' tier review")
+    """Wait until SQL has the queues of all booked memberships. The review finds a merge only by its entry."""
+    wait_until(lambda: not chain.sql(
+        "SELECT 1 FROM trib.tier_top_up UNION SELECT 1 FROM trib.tier_review_due"
+        " UNION SELECT 1 FROM trib.tier_review r JOIN trib.booking b ON b.no > r.booking,"
+        " trib.entries_of(b.store, b.incarnation, b.from_seq, b.to_seq) e WHERE e.kind = trib.kind_no('card_changed')"),
+        60, "the memberships' tier review")
 
 
 def wait_reviewed(chain, bound=60):
