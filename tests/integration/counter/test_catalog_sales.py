@@ -71,7 +71,8 @@ class Sales(CounterCase):
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
 
     def test_a_package_below_its_price_needs_the_right(self):
-        card, (_, cashier) = self.card(), self.employee("top_up")
+        card, (_, cashier) = self.number("62000"), self.employee("top_up")
+        self.manager.expect(201, "POST cards", {"card_no": card, "member": {"name": "Xu"}})
         whole, cheaper, too_cheap, at_till = (self.order(card, package="cuts", paid=paid, tender="cash")
                                               for paid in (40000, 39999, 29999, 30000))
         before = self.stored()
