@@ -96,8 +96,10 @@ class Bills(BillCase):
         rules = json.loads(pathlib.Path(TOP, "deploy/examples/rules/base.json").read_text("utf-8"))
         publish(self.chain, {**rules, "packages": [{"id": "massage", "uses": 12, "list": 8000, "price": 79900},
                                                    {"id": "wash", "uses": 10, "list": 6000, "price": 49900}]})
+        self.post(store_code, "cards", card_no=f"6001{store_code}", member={"name": "Xu"})
         for order_no, paid, package in (("CZ1", 79900, "massage"), ("CZ2", 49900, "wash")):
-            self.top_up(store_code, order_no, paid, "wechat", payment_ref=f"{store_code}w1", package=package)
+            self.post(store_code, "top-ups", order_no=order_no, card_no=f"6001{store_code}", paid=paid, tender="wechat",
+                      payment_ref=f"{store_code}w1", package=package)
         for order_no in ("CZ3", "CZ4"):
             self.top_up(store_code, order_no, 700, "wechat", payment_ref=f"{store_code}w2")
         lines = [self.line("w1", "X1", 129800), self.line("w2", "X2", 700)]
