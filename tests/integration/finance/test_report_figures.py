@@ -378,17 +378,19 @@ class Incidents(ReportCase):
 
     def test_a_rush_of_sales_shares_batches_and_is_summed_completely(self):
         """A machine that is too busy for 70 sales a second checks only the sum."""
-        trade, own = self.trade_in("0106")
+        def batches():
+            self.chain.wait_booked()
+            return int(self.chain.sql(
+                "SELECT count(*) FROM trib.signed_head JOIN trib.store USING (store) WHERE code = '0106'")[0][0])
 
-        began = time.monotonic()
+        trade, own = self.trade_in("0106")
+        began, before = time.monotonic(), batches()
+
         for _ in range(200):
             trade.sell(own, "60106", "ann", amount=7)
-        seconds = time.monotonic() - began
-        self.chain.wait_booked()
+        sent, seconds = batches() - before, time.monotonic() - began
 
-        (batches,), = self.chain.sql(
-            "SELECT count(*) FROM trib.signed_head JOIN trib.store USING (store) WHERE code = '0106'")
-        self.assertLess(int(batches), 60 + 50 * seconds)  # a burst of 50, and those before the first sale
+        self.assertLessEqual(sent, 50 + 50 * seconds)  # a burst of 50, and then 50 a second
         self.assertEqual(self.report("sales", "store=0106")["total"]["net"], 1400)
 
     def test_an_entry_in_quarantine_counts_once_when_it_is_repaired(self):
