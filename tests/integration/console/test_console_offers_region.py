@@ -352,7 +352,7 @@ class Pages(ConsoleCase):
         wait_until(lambda: shows("waiting to upload: 1."))
         self.assertEqual(self.page.texts("nav a"), ["Today", "Stores"])
         self.assertEqual(self.page.metrics(), {"Sales": yuan(before + 4321 + self.sold_today("0202")),
-                                               "Top-ups": "¥1,400.00", "Refunds": "¥0.00",
+                                               "Top-ups": "¥1,400.00", "Refunded at tills": "¥0.00",
                                                "Liability": "Unknown"})
         self.assertEqual(self.page.rows()[0], ["0201Wulinmen", "●Online", yuan(before + 4321), "¥600.00", "¥0.00"])
         self.page.look("region-offline-relay")
@@ -379,7 +379,8 @@ class Pages(ConsoleCase):
         self.page.see("HQ has been unreachable")
         self.assertEqual(self.page.rows()[1],
                          ["0102Jing’an Temple", "▲Offline", f"≥ {yuan(sold)}", "≥ ¥400.00", "Unknown"])
-        self.assertEqual((self.page.metrics()["Refunds"], self.page.texts("tfoot td")[-1]), ("Unknown", "Unknown"))
+        self.assertEqual((self.page.metrics()["Refunded at tills"], self.page.texts("tfoot td")[-1]),
+                         ("Unknown", "Unknown"))
         self.page.look("region-hq-killed", phone=True)
         self.page.js("document.querySelector('.tasks a').click()")
         self.page.see("See HQ’s console", ".el-drawer")

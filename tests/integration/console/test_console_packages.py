@@ -85,7 +85,7 @@ class AllThree(ConsoleCase):
         self.visit("support1", f"/cards?account={account}&tab=tiers")
         self.page.see(f"paid until {period['last_day']}", ".memberships")
         self.assertEqual(self.page.rows(".memberships table")[-1],
-                         ["Gold for a year", "gold", period["first_day"], period["last_day"], refund])
+                         ["Gold for a year", "gold", period["first_day"], period["last_day"], "¥0.00", refund])
         self.page.click("Packages and coupons 2")
         self.page.see("ten", ".coupons")
         self.assertEqual(self.page.rows(".coupons table")[-1], ["ten", given["items"][0]["last_day"]])
