@@ -106,7 +106,7 @@ class PageCase(CounterCase):
     def discard(self, button="Clear"):
         self.page.click(button)
         self.page.click("Yes, discard")
-        self.page.wait_for(".at-cart .nobody")
+        self.page.wait_for("body:not(:has(.lines li)) .at-cart .nobody")
 
     def sign_in(self, name, pin=PIN):
         self.page.wait_for(".gate")
