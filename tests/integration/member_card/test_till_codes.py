@@ -61,7 +61,7 @@ class TillCodes(MemberCodeCase):
 
     def test_a_code_pays_once_for_a_package_from_the_balance(self):
         for host in (self.a, self.b):
-            account, _ = self.member()
+            account, _ = self.member(40000)
             code, before = self.code_of(account), self.balance(account)[0]
 
             self.top_up(host, code, 22000, package="wash", from_balance=3000)
