@@ -393,7 +393,7 @@
 	X(SHIFT_OPEN, "SELECT " JOURNAL_SHIFT_COLUMNS " FROM shift WHERE is_open ORDER BY lane")   \
 	X(SHIFT_PUT, "REPLACE INTO shift (" JOURNAL_SHIFT_COLUMNS ") "                             \
 		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)")                                \
-	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry VALUES (?1, ?2, ?3)")                          \
+	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry (shift, seq, is_close) VALUES (?1, ?2, ?3)")   \
 	X(SHIFT_ENTRIES, "SELECT e.bytes FROM shift_entry s JOIN entry e ON e.seq = s.seq "        \
 			 "WHERE s.shift = ?1 ORDER BY s.seq")                                      \
 	X(SHIFT_TENDER_ADD,                                                                        \
