@@ -23,6 +23,7 @@ import pytest
 
 from harness import TOP, wait_until
 from store_case import Store
+from tills import owner_for
 
 sys.path.insert(0, os.path.join(TOP, "tests/integration/ops"))
 from machine import Machine  # noqa: E402
@@ -94,7 +95,7 @@ class Restarts(unittest.TestCase):
         cls.addClassCleanup(cls.store.close)
         cls.cards = [str(6000 + n) for n in range(24)]
         for card in cls.cards:
-            cls.store.fill(card, FILLED)
+            cls.store.fill(card, FILLED, **owner_for(FILLED))
         cls.store.stop()
         archive = f"/proc/{cls.machine.pid}/root/run/store.tar"
         subprocess.run(["tar", "-cf", archive, "-C", cls.store.data, "--exclude", "ballast", "."], check=True)
