@@ -19,7 +19,7 @@ from bench import (BenchError, Result, Store, copy_on_disk, fdatasync_ms, load_h
 
 CONNECTIONS = 32
 BATCH = 32
-PAID = 200_000  # onto each card: enough for all its sales
+PAID = 70_000  # onto each card: enough for all its sales, and with its top-ups within `anonymous_max`
 
 
 def cards_of(connection, cards):
@@ -64,7 +64,7 @@ def plan_mixed(plan, cards, operations):
             path, body = "/v1/refunds", {"order_no": order, "amount": 500,
                                          "of": {"store": "0107", "order_no": of}}
         elif chance < 0.3:
-            path, body = "/v1/top-ups", {"order_no": order, "card_no": card, "paid": 50000,
+            path, body = "/v1/top-ups", {"order_no": order, "card_no": card, "paid": 5000,
                                          "tender": "wechat", "payment_ref": f"wx{n:026}"}
         else:
             path, body = "/v1/sales", {"order_no": order, "card_no": card,
