@@ -13,7 +13,8 @@
 --   CR25 A payment is in trib-crm's data folder before its order exists at the gateway, and a renewal's before it is
 --        credited. A refund is there too. So a restore loses neither.
 --   CR27 A refund also takes the store credit that a cancellation has made of the payment. Its row and its line name
---        that credit, so each repeat makes the same calls. The gateway pays all that these calls have taken.
+--        that credit, so each repeat makes the same calls. The gateway pays all that these calls have taken,
+--        after ONLINE has cancelled those that it refused.
 --   CR28 Without support, a member gets back only the whole of an unused payment, within seven days.
 
 -- Creates a payment, and returns its line for the file payments. Returns null if the account has ten unpaid ones.

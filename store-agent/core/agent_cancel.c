@@ -13,7 +13,7 @@
  *       top-up                  a refund of all of it; refused if a part was spent
  *       refund, redemption      a reversal; refused if a later refund of the same receipt stands,
  *                               or if goods came back since their top-up was refunded, or if money
- *                               went back to a payer (SP7)
+ *                               went back to a payer (SP7), or on a lane for `online`
  *       stock                   always refused
  *   nothing is left of it  ─> entry "order cancelled", which names the order's entry
  *   it is a refund of a    ─> the same. Without the refund, the other cancel would have given back
@@ -136,11 +136,12 @@ enum code agent_cancel(const struct agent_case *x)
 		x->facts->article.why = ARTICLE_STOCK_FINAL;
 		return CODE_ORDER_CONFLICT;
 	}
-	/* Two payments may share an order number, and the other one may have made this sale. */
-	if (x->c->is_for_online && x->c->cancel == AGENT_VERB_SALE) {
-		x->facts->detail =
-			DETAIL("消费已成功，线上收银台只能办理退款",
-			       "the sale has succeeded: a lane for online must refund it");
+	/* Two payments may share an order number, and the other one may have made this sale. A refund's money
+	 * may be with the payer already. */
+	if (x->c->is_for_online && x->c->cancel != AGENT_VERB_TOP_UP) {
+		x->facts->detail = DETAIL(
+			"线上收银台不能撤销已成功的消费或退款",
+			"a lane for online cannot cancel a sale or a refund that has succeeded");
 		return CODE_ORDER_CONFLICT;
 	}
 	code = agent_judge_cancelling_lane(x);

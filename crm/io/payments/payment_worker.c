@@ -31,6 +31,7 @@ struct job {
 	int64_t figure; /* of the outcome: a quote's price, or an agreement's next date */
 	size_t n_calls_done; /* of the step `refund` */
 	int64_t paid_out; /* by the calls of that step so far */
+	json_t *refused; /* owned: the order numbers of those that ONLINE has refused */
 };
 
 /* Each has its own jobs, so one that stalls delays no other. */
@@ -91,6 +92,7 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 		renewal_worker_wake(j->d);
 	if (is_step(j, "pay_out"))
 		refund_worker_wake(j->d);
+	json_decref(j->refused);
 	json_decref(j->row);
 	j->row = NULL;
 	if (err != 0) {
@@ -242,33 +244,42 @@ static void sell_membership(struct job *j)
 			      on_store_answer, j);
 }
 
+static void cancel_order(struct job *j, const char *order_no, const char *verb, http_done *done)
+{
+	char path[128];
+
+	snprintf(path, sizeof(path), "/v1/orders/%s/cancel", order_no);
+	till_client_call(j->d, "POST", path, NULL, json_pack("{s:s}", "verb", verb), done, j);
+}
+
+static void top_up(struct job *j)
+{
+	json_t *body = json_pack("{s:s, s:s, s:I, s:s, s:s, s:s*, s:O*}", "order_no",
+				 order_no_of(j), "account", text_of(j, "account"), "paid",
+				 number_of(j, "amount"), "tender", text_of(j, "gateway"),
+				 "payment_ref", text_of(j, "transaction"), "package",
+				 optional_of(j, "package"), "expected_terms", terms_of(j));
+
+	till_client_call(j->d, "POST", "/v1/top-ups", NULL, body, on_store_answer, j);
+}
+
 /* The order numbers make these calls idempotent. A key would also preserve a refusal that may pass. */
 static void call_store(struct job *j)
 {
-	const char *number = order_no_of(j), *path = "/v1/top-ups";
 	bool is_sale = optional_of(j, "plan") != NULL;
-	char cancel[128];
-	json_t *body;
 
-	if (is_step(j, "credit") && is_sale) {
+	if (!is_step(j, "credit"))
+		cancel_order(j, order_no_of(j), is_sale ? "sale" : "top_up", on_store_answer);
+	else if (is_sale)
 		sell_membership(j);
-		return;
-	}
-	if (is_step(j, "credit")) {
-		body = json_pack("{s:s, s:s, s:I, s:s, s:s, s:s*, s:O*}", "order_no", number,
-				 "account", text_of(j, "account"), "paid", number_of(j, "amount"),
-				 "tender", text_of(j, "gateway"), "payment_ref",
-				 text_of(j, "transaction"), "package", optional_of(j, "package"),
-				 "expected_terms", terms_of(j));
-	} else {
-		snprintf(cancel, sizeof(cancel), "/v1/orders/%s/cancel", number);
-		path = cancel;
-		body = json_pack("{s:s}", "verb", is_sale ? "sale" : "top_up");
-	}
-	till_client_call(j->d, "POST", path, NULL, body, on_store_answer, j);
+	else
+		top_up(j);
 }
 
+/* ---- the step `refund` (CR27) ---- */
+
 static void refund_next(struct job *j);
+static void cancel_refused(struct job *j);
 
 /* The txn of the store credit whose refund is next. NULL: the payment's own order, which is first, or none. */
 static const char *next_credit(const struct job *j)
@@ -280,48 +291,87 @@ static const char *next_credit(const struct job *j)
 		       json_string_value(json_array_get(credits, j->n_calls_done - 1));
 }
 
-/* CR27 If the order has money left that ONLINE refuses, the step ends before it takes any credit. Any other refusal
- * counts as 0, because the money stays on the card, and an earlier call may have taken value. */
+static json_t *next_order_no(const struct job *j)
+{
+	const char *credit = next_credit(j);
+
+	return json_sprintf("%s%s", text_of(j, "refund_number"),
+			    credit != NULL ? credit + strlen("ONLINE") : "");
+}
+
+/* ONLINE refuses the cancel if a delayed request has made the refund after all. The step's repeat then counts it. */
+static void on_refused_cancelled(void *ctx, const struct http_result *r)
+{
+	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
+	const char *code;
+	struct job *j = ctx;
+
+	if (outcome_of(r, answer, &code) == GATEWAY_DONE) {
+		(void)json_array_remove(j->refused, 0);
+		cancel_refused(j);
+	} else {
+		end_step(j, GATEWAY_FAILED, code);
+	}
+	json_decref(answer);
+}
+
+/* Cancel the orders of the refused calls, and then end the step. ONLINE does not record a refusal, so a repeat after a
+ * restore could otherwise take money that has come back since, and that the gateway has not paid. */
+static void cancel_refused(struct job *j)
+{
+	char paid_out[24];
+
+	if (json_array_size(j->refused) > 0) {
+		cancel_order(j, json_string_value(json_array_get(j->refused, 0)), "refund",
+			     on_refused_cancelled);
+		return;
+	}
+	snprintf(paid_out, sizeof(paid_out), "%lld", (long long)j->paid_out);
+	end_step(j, GATEWAY_DONE, paid_out);
+}
+
+/* If the order has money left that ONLINE refuses, the step ends before it takes any credit. Any other refusal counts
+ * as 0, because the money stays on the card, and an earlier call may have taken value. */
 static void on_refunded(void *ctx, const struct http_result *r)
 {
 	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
 	const char *code;
 	enum gateway_outcome outcome = outcome_of(r, answer, &code);
 	struct job *j = ctx;
-	bool is_order_refused = j->n_calls_done++ == 0 && outcome == GATEWAY_REFUSED &&
-				strcmp(code, "refund_exceeds_sale") != 0;
-	char paid_out[24];
+	bool is_order_refused = j->n_calls_done == 0 && outcome == GATEWAY_REFUSED &&
+				strcmp(code, "refund_exceeds_sale") != 0 &&
+				strcmp(code, "order_cancelled") != 0;
 
 	FAULT_POINT("crm.payment_after_undo");
+	if (outcome == GATEWAY_REFUSED)
+		(void)json_array_append_new(j->refused, next_order_no(j));
 	/* The `amount` of a refund is what it pays out, unless it goes back onto the card. */
 	if (outcome == GATEWAY_DONE && is_by_gateway(j))
 		j->paid_out += json_integer_value(json_object_get(answer, "amount"));
-	snprintf(paid_out, sizeof(paid_out), "%lld", (long long)j->paid_out);
-	if (outcome == GATEWAY_FAILED || is_order_refused || strcmp(code, "order_conflict") == 0) {
+	j->n_calls_done++;
+	if (outcome == GATEWAY_FAILED || is_order_refused || strcmp(code, "order_conflict") == 0)
 		end_step(j, outcome, code);
-	} else if (next_credit(j) != NULL) {
+	else if (next_credit(j) != NULL)
 		refund_next(j);
-	} else if (outcome == GATEWAY_DONE || j->paid_out > 0) {
-		end_step(j, GATEWAY_DONE, paid_out);
-	} else {
+	else if (outcome == GATEWAY_DONE || j->paid_out > 0)
+		cancel_refused(j);
+	else
 		end_step(j, GATEWAY_REFUSED, code);
-	}
 	json_decref(answer);
 }
 
 /* Store credit has no bonus, so its call names no cause, and is the same in each refund of the payment. */
 static void refund_next(struct job *j)
 {
-	const char *credit = next_credit(j), *number = text_of(j, "refund_number"),
-		   *user = optional_of(j, "refunded_by");
+	const char *credit = next_credit(j), *user = optional_of(j, "refunded_by");
 	json_t *body;
 
 	if (credit != NULL)
-		body = json_pack("{s:s+, s:{s:s}}", "order_no", number, credit + strlen("ONLINE"),
-				 "of", "txn", credit);
+		body = json_pack("{s:o, s:{s:s}}", "order_no", next_order_no(j), "of", "txn",
+				 credit);
 	else
-		body = json_pack("{s:s, s:{s:s, s:s}, s:s}", "order_no", number, "of", "store",
-				 "ONLINE", "order_no", order_no_of(j), "cause",
+		body = json_pack("{s:o, s:{s:s, s:s}, s:s}", "order_no", next_order_no(j), "of",
+				 "store", "ONLINE", "order_no", order_no_of(j), "cause",
 				 gateway_has(j->row, "cause", "merchant") ? "merchant" :
 									    "customer");
 	/* CR28 With the amount, ONLINE refuses if a part was spent meanwhile. */
@@ -331,6 +381,8 @@ static void refund_next(struct job *j)
 		(void)json_object_set_new(body, "operator", json_string(user));
 	till_client_call(j->d, "POST", "/v1/refunds", NULL, body, on_refunded, j);
 }
+
+/* ---- beginning a step ---- */
 
 /* Only the account can make a renewal fail. Anything else is our failure (RN7). */
 static void on_quote(void *ctx, const struct http_result *r)
@@ -441,7 +493,7 @@ static void begin_job(struct crmd *d, json_t *row)
 		return;
 	}
 	p->n_renewal_calls += is_renewal;
-	*j = (struct job){ .d = d, .row = row };
+	*j = (struct job){ .d = d, .row = row, .refused = json_array() };
 	begin_step(j);
 }
 

@@ -285,6 +285,31 @@ class Memberships(PaymentCase):
 
         self.wait_payment(number, state="refunded", paid_out=PRICE - credit)
 
+    def test_cr27_a_repeated_refund_leaves_on_the_card_what_has_come_back_since(self):
+        member, number, credit = self.cancelled()
+        sale = self.till("/v1/sales", {"card_no": member["card_no"], "amount": credit, "pin": PIN})
+        self.refund(member, number, "merchant")
+        self.wait_payment(number, state="refunded")
+        self.till("/v1/refunds", {"of": {"txn": sale["txn"]}})
+        self.at_rest()
+
+        self.chain.sql(f"DELETE FROM crm.refund WHERE payment = '{number}';"  # as after a restore
+                       "UPDATE crm.payment SET state = 'refunding', step = 'refund', paid_out = NULL,"
+                       f" due_at = created_at WHERE number = '{number}'")
+
+        self.wait_payment(number, state="refunded", paid_out=PRICE - credit)
+        self.assertEqual((self.refunded(number), self.principal(member)), (PRICE - credit, credit))
+
+    def test_cr27_the_lane_cannot_cancel_a_refund_that_the_gateway_has_paid(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "10")
+        self.refund(member, number)
+        self.wait_payment(number, state="refunded")
+
+        code = self.lane(f"/v1/orders/RF{number[2:]}/cancel", verb="refund")
+
+        self.assertEqual((code, self.principal(member)), ("order_conflict", 0))
+
     def test_cr27_a_refund_that_could_pay_nothing_or_only_a_part_leaves_the_payment_open(self):
         self.addCleanup(publish, self.chain, {**RULES, **PLANS})
         publish(self.chain, {**RULES, **PLANS, "account_types": [{"name": "default", "clawback": "refuse"}],

@@ -529,7 +529,7 @@ class Payments(PaymentCase):
             self.lane("/v1/top-ups", **{**order, "tender": "cash"}),
             self.lane("/v1/refunds", order_no="X2", of={"store": "0101", "order_no": "X1"}),
             self.lane("/v1/refunds", order_no="X2", of={"store": "ONLINE", "order_no": "X1"})[0],
-            self.lane("/v1/orders/X1/cancel", verb="refund"),
+            self.lane("/v1/orders/X1/cancel", verb="redemption"),
             self.lane("/v1/orders/X1/cancel", verb="top_up")[0],
         ], [("bad_value", "card_no"), ("bad_value", "tender"), ("bad_value", "of"), "unknown_order",
             ("bad_value", "verb"), "forbidden"])

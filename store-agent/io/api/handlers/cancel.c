@@ -29,9 +29,10 @@ void handle_cancel(struct call *call)
 	order_names_read(r, true);
 	r->command.cancel = call_order_verb(&r->body.top);
 	if (call->who.is_for_online && r->command.cancel != AGENT_VERB_TOP_UP &&
-	    r->command.cancel != AGENT_VERB_SALE)
-		body_refuse(&r->body.top, "verb", CODE_BAD_VALUE, "线上收银台只能撤销充值和消费",
-			    "a lane for online cancels only top-ups and sales");
+	    r->command.cancel != AGENT_VERB_SALE && r->command.cancel != AGENT_VERB_REFUND)
+		body_refuse(&r->body.top, "verb", CODE_BAD_VALUE,
+			    "线上收银台只能撤销充值、消费和退款",
+			    "a lane for online cancels only top-ups, sales and refunds");
 	fingerprint_text(&r->print, NULL, "verb", agent_verb_name(r->command.cancel), NULL);
 	read_proof(r);
 	command_finish(r);
