@@ -40,7 +40,6 @@ bool book_fill_later_orders(const struct ingest_group *g, struct pg_params *p);
 
 bool book_fill_returned(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_services(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_received_by(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_typed(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_old(const struct ingest_group *g, struct pg_params *p);

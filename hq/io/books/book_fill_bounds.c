@@ -42,6 +42,11 @@ static void put_numbers(struct pg_buffer **columns, size_t n_columns, const int6
 		pg_field_i64(columns[i], row[i]);
 }
 
+static bool is_at_sellers_cost(const Trib__V1__Entry *e)
+{
+	return entry_revenue_store(e) != e->node;
+}
+
 bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 {
 	bool is_apart = g->late != NULL && late_refunds_twice(g->late, g->verdict);
@@ -50,7 +55,7 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 	size_t n = 0;
 
 	for (size_t i = 0; i < g->n_refunds; i++)
-		n += entry_slices_back(g->refunds[i], &back);
+		n += entry_slices_back(g->refunds[i], &back) + is_at_sellers_cost(g->refunds[i]);
 	begin_numbers(p, columns, 6, n);
 	for (size_t i = 0; i < g->n_refunds; i++) {
 		size_t n_back = entry_slices_back(g->refunds[i], &back);
@@ -58,6 +63,10 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 		struct receipt_change c;
 
 		(void)receipt_change_of(g->refunds[i], &c);
+		if (is_at_sellers_cost(g->refunds[i]))
+			put_numbers(columns, 6,
+				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq, 0,
+						       c.amount, 0 });
 		for (size_t k = 0; k < n_back; k++) {
 			const Trib__V1__SliceBack *s = back[k];
 			int64_t lot = lot_uncredit(s->lot);
@@ -71,27 +80,6 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 	}
 	pg_value_i64(p, is_apart ? entry_holder(g->late) : 0);
 	return n > 0;
-}
-
-bool book_fill_services(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *columns[3];
-	size_t n = 0;
-
-	for (size_t i = 0; i < g->n_refunds; i++)
-		n += entry_revenue_store(g->refunds[i]) != g->refunds[i]->node;
-	if (n == 0)
-		return false;
-	begin_numbers(p, columns, 3, n);
-	for (size_t i = 0; i < g->n_refunds; i++) {
-		const Trib__V1__Refund *b = entry_refund(g->refunds[i]);
-
-		if (entry_revenue_store(g->refunds[i]) != g->refunds[i]->node)
-			put_numbers(columns, 3,
-				    (const int64_t[]){ b->of_node, b->of_incarnation,
-						       (int64_t)b->of_seq });
-	}
-	return true;
 }
 
 /* The refund of a top-up that e is or undoes, if its tender names another store; else NULL. */

@@ -32,7 +32,6 @@ const struct book_sql book_sqls[] = {
 	{ "receipt", receipt_sql, book_fill_receipts },
 	{ "put_back", put_back_sql, book_fill_put_back },
 	{ "coupon_use", "SELECT trib.note_coupon_uses($1::int8[])", book_fill_coupon_uses },
-	{ "service", service_sql, book_fill_services },
 	{ "received_by", received_by_sql, book_fill_received_by },
 	{ "returned", "SELECT trib.count_back($1, $2, $3, $4)", book_fill_returned },
 	{ "redated", "SELECT trib.note_redated($1, $2, $3)", book_fill_redated },

@@ -500,7 +500,8 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 
 -- name: put_back(stores, incarnations, seqs, lots, amounts, principals, holder)
 -- B42: the refunds of a sale put at most into a lot what the sale took from it. `max_fen` and `max_p` are the highest
--- running sums, so the bound holds after each refund (G7).
+-- running sums, so the bound holds after each refund (G7). The lot 0 stands for the seller's revenue, of which other
+-- stores take at most the price of the sale's services (B43).
 WITH d AS (
 	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
 		max(way_fen) AS max_fen, max(way_p) AS max_p
@@ -518,7 +519,10 @@ WITH d AS (
 	ON CONFLICT (store, incarnation, seq, lot, holder)
 	DO UPDATE SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal
 )
-SELECT trib.refuse('it puts more into a lot than its sale took from it')
+SELECT trib.refuse(CASE d.lot
+	WHEN 0 THEN 'it refunds goods at the cost of the store that sold them'
+	ELSE 'it puts more into a lot than its sale took from it'
+END)
 FROM (
 	-- The sales are grouped by their row of trib.journal, so that each row's bytes are read once.
 	SELECT store, incarnation_no, (SELECT first_seq FROM trib.entry_at(store, incarnation_no, seq)),
@@ -535,30 +539,11 @@ FROM (
 			= (r.store, r.incarnation_no, d.seq, d.lot, @holder::int8)
 		OFFSET 0
 	) b ON true,
-	trib.taken_by(
-		coalesce(j.bytes[d.seq - r.first_seq + 1],
-			(SELECT bytes FROM trib.entry_at(r.store, r.incarnation_no, d.seq))),
-		d.lot
-	) t
-WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
-
--- name: service(stores, incarnations, seqs)
--- Fails if a refund reverses another store's revenue, unless that sale (36) has a membership (20), a line (3)
--- with is_service (48), or an effect (15) whose unit (2) is value (1) and whose terms (5) have an item (9).
-SELECT trib.refuse('it refunds goods at the cost of the store that sold them')
-FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[]) AS d(store, incarnation, seq)
-WHERE NOT EXISTS (
-	SELECT
-	FROM trib.entry_at(d.store::int4, d.incarnation::int4, d.seq) j
-	WHERE trib.field_of(trib.field_of(j.bytes, 36), 20) IS NOT NULL
-		OR EXISTS (SELECT FROM trib.fields_of(trib.field_of(j.bytes, 36), 3) l WHERE trib.int_of(l, 48) <> 0)
-		OR j.kind = trib.kind_no('sale') AND EXISTS (
-			SELECT
-			FROM trib.fields_of(j.bytes, 15) x
-			WHERE trib.int_of(x, 2) = 1 AND trib.field_of(trib.field_of(x, 5), 9) IS NOT NULL
-		)
-	OFFSET 0
-)
+	coalesce(j.bytes[d.seq - r.first_seq + 1],
+		(SELECT bytes FROM trib.entry_at(r.store, r.incarnation_no, d.seq))) sale,
+	trib.taken_by(sale, d.lot) t
+WHERE coalesce(b.fen, 0) + d.max_fen > CASE d.lot WHEN 0 THEN trib.price_of_services(sale) ELSE t.fen END
+	OR coalesce(b.principal, 0) + d.max_p > t.principal
 
 -- name: received_by(stores, incarnations, seqs, receivers)
 -- Fails if a store pays back a receipt of its own from another store's merchant account, unless that receipt is store

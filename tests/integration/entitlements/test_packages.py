@@ -593,27 +593,42 @@ class OtherHosts(WantsCase):
         self.assertEqual([m for m in self.b.messages if m.HasField("grant")], [])
         self.b.granted(self.b.want("7306", 8000, lot=lot))
 
-    def test_refunded_goods_cost_the_seller_nothing_if_a_host_calls_them_a_service(self):
-        m, store = entries(), self.c
-        self.a.header = store.header = {"rules_version": self.version}
-        self.a.open("7307")
-        sale = self.a.sale("7307", 500)
+    def fetch_receipt(self, store, card, sale):
         self.a.sync()
         store.want(receipt=downs().ReceiptName(store="0101", incarnation=1, seq=sale), ttl=60000)
         recall = self.a.next_message("receipt_recall", lambda body: body.receipt.seq == sale)
         self.a.apply()
-        self.a.write("7307", receipt_handed_over=m.ReceiptHandedOver(
+        self.a.write(card, receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
         self.a.sync()
         store.next_message("receipt_grant")
         store.apply()
-        revenue = "SELECT sum(credit - debit) FROM book.trial_balance WHERE ledger_account = 'revenue(0101)'"
-        before = self.chain.sql(revenue)
 
-        store.write("7307", refund=m.Refund(of_node=self.a.node, of_incarnation=1, of_seq=sale, amount=500, rest=0,
-                                            is_service=True, paid_out=[m.Tender(type="cash", amount=500)]))
-        store.sync()
-        (exception,), = self.chain.sql("SELECT id FROM book.exception e WHERE e::text LIKE '%it refunds goods%'")
-        Approvers(self.chain).decide(exception, "write_off", "--to", "receivable")
+    def test_b43_refunded_goods_cost_the_seller_nothing_if_a_host_calls_them_a_service(self):
+        m, store, approvers = entries(), self.c, Approvers(self.chain)
+        self.a.header = store.header = {"rules_version": self.version}
+        mixed = [m.SaleLine(sku=sku, qty_milli=1000, amount=amount, **marks) for sku, amount, marks in (
+            ("cut", 100, {"is_service": True}), ("wash", 20, {"is_option": True}),
+            ("cake", 350, {}), ("candle", 30, {"is_option": True}))]
 
-        self.assertEqual(self.chain.sql(revenue), before)
+        def revenue():
+            return int(self.chain.sql("SELECT sum(credit - debit) FROM book.trial_balance"
+                                      " WHERE ledger_account = 'revenue(0101)'")[0][0])
+
+        for card, lines, amounts, lost in (("7307", [], [500], 0), ("7308", mixed, [100, 20, 1], 120)):
+            self.a.open(card)
+            sale = self.a.write(card, sale=m.Sale(list_amount=500, payable=500, lines=lines,
+                                                  tenders=[m.Tender(type="cash", amount=500)]))
+            self.fetch_receipt(store, card, sale)
+            before = revenue()
+
+            for amount in amounts:
+                store.write(card, refund=m.Refund(
+                    of_node=self.a.node, of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
+                    is_service=True, paid_out=[m.Tender(type="cash", amount=amount)]))
+                store.sync()
+            (exception,), = self.chain.sql("SELECT id FROM book.exception e"
+                                           " WHERE e::text LIKE '%it refunds goods%' AND state = 'open'")
+            approvers.decide(exception, "write_off", "--to", "receivable")
+
+            self.assertEqual(before - revenue(), lost)
