@@ -10,9 +10,9 @@
 #include "ctl/text.h"
 
 /* The facts of an exception's evidence that are fen, and those that have the unit of its quota. */
-static const char *const money_facts[] = { "amount",  "paid",       "principal", "bonus",
-					   "value",   "refunded",   "came_back", "overpaid",
-					   "granted", "away_limit", NULL };
+static const char *const money_facts[] = { "amount",    "paid",     "principal",  "bonus",
+					   "value",     "refunded", "came_back",  "overpaid",
+					   "underpaid", "granted",  "away_limit", NULL };
 static const char *const quota_facts[] = { "limit", "used", "highest_used", NULL };
 
 static bool is_among(const char *name, const char *const *names)

@@ -231,12 +231,42 @@ BEGIN
 END
 $$;
 
--- Opens the exception `used_days_refunded`, once, if a period's refund has paid back days that were over, or savings,
--- of which its store did not know. Closes it if that is no longer so: the refund was cancelled, goods have come back,
--- or a restore has brought a pause back. The period's queue must be up to date.
-CREATE OR REPLACE FUNCTION trib.compare_membership_refund(sale trib.membership) RETURNS void LANGUAGE plpgsql AS $$
+-- Keeps one exception of this kind open for a membership's sale, or none if `txn`, its refund, is null. `figures` is
+-- the rest of the evidence. An exception that a user has closed stays closed.
+CREATE OR REPLACE FUNCTION trib.report_membership_refund(
+	its_kind text, sale trib.membership, txn text, by_store integer, holder uuid, figures jsonb
+) RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	sale_txn text := concat_ws('-', trib.party_name(sale.store), sale.incarnation, sale.seq);
+BEGIN
+	UPDATE trib.exception
+	SET evidence = evidence || figures
+	WHERE kind = its_kind AND closed_at IS NULL AND evidence->>'txn' = txn AND NOT evidence @> figures;
+
+	PERFORM trib.close_exception(id, NULL, 0)
+	FROM trib.exception
+	WHERE kind = its_kind AND closed_at IS NULL AND evidence->>'sale' = sale_txn
+		AND evidence->>'txn' IS DISTINCT FROM txn;
+
+	INSERT INTO trib.exception (kind, store, account, evidence)
+	SELECT its_kind, by_store, holder, jsonb_build_object('txn', txn, 'sale', sale_txn) || figures
+	WHERE txn IS NOT NULL AND NOT EXISTS (
+		SELECT
+		FROM trib.exception
+		WHERE kind = its_kind AND evidence->>'txn' = txn AND (closed_at IS NULL OR closed_by IS NOT NULL)
+	);
+END
+$$;
+
+-- Compares a period's refunds with its days and savings, and opens or closes two exceptions. The period's queue must be
+-- up to date.
+--
+--   used_days_refunded  A refund has paid back days that were over, or savings, of which its store did not know.
+--   refund_underpaid    The period has ended, and money is due for it: goods have come back since, a queued order was
+--                       cancelled, or a modified host has recorded savings that never were (EN32).
+CREATE OR REPLACE FUNCTION trib.compare_membership_refund(sale trib.membership) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
 	x record;
 BEGIN
 	SELECT m.account, r.store, concat_ws('-', trib.party_name(r.store), r.incarnation, r.seq) AS txn, m.refunded,
@@ -259,25 +289,26 @@ BEGIN
 	ORDER BY r.business_day DESC, r.seq DESC, r.store
 	LIMIT 1;
 
-	UPDATE trib.exception
-	SET evidence = evidence || jsonb_build_object('overpaid', x.overpaid)
-	WHERE kind = 'used_days_refunded' AND closed_at IS NULL AND evidence->>'txn' = x.txn
-		AND (evidence->>'overpaid')::bigint <> x.overpaid;
+	PERFORM trib.report_membership_refund('used_days_refunded', sale, x.txn, x.store, x.account,
+		jsonb_build_object('refunded', x.refunded, 'overpaid', x.overpaid));
 
-	PERFORM trib.close_exception(id, NULL, 0)
-	FROM trib.exception
-	WHERE kind = 'used_days_refunded' AND closed_at IS NULL AND evidence->>'sale' = sale_txn
-		AND evidence->>'txn' IS DISTINCT FROM x.txn;
+	SELECT m.account, r.store, concat_ws('-', trib.party_name(r.store), r.incarnation, r.seq) AS txn, m.refunded,
+		underpaid
+	INTO x
+	FROM trib.membership_now m
+	JOIN trib.membership_end r
+		ON (r.of_store, r.of_incarnation, r.of_seq) = (m.store, m.incarnation, m.seq)
+			AND r.undone_on = 'infinity' AND r.days_used IS NOT NULL AND r.saved > 0
+	CROSS JOIN trib.unearned(
+		m.paid, m.refunded, m.days, m.paid_days, greatest(m.last_day, m.ended_on),
+		trib.saved_by(m.store, m.incarnation, m.seq) -- not r.saved
+	) underpaid
+	WHERE (m.store, m.incarnation, m.seq) = (sale.store, sale.incarnation, sale.seq) AND underpaid > 0
+	ORDER BY r.saved DESC, r.seq, r.store
+	LIMIT 1;
 
-	INSERT INTO trib.exception (kind, store, account, evidence)
-	SELECT 'used_days_refunded', x.store, x.account,
-		jsonb_build_object('txn', x.txn, 'sale', sale_txn, 'refunded', x.refunded, 'overpaid', x.overpaid)
-	WHERE x.txn IS NOT NULL AND NOT EXISTS (
-		SELECT
-		FROM trib.exception
-		WHERE kind = 'used_days_refunded' AND evidence->>'txn' = x.txn
-			AND (closed_at IS NULL OR closed_by IS NOT NULL)
-	);
+	PERFORM trib.report_membership_refund('refund_underpaid', sale, x.txn, x.store, x.account,
+		jsonb_build_object('refunded', x.refunded, 'underpaid', x.underpaid));
 END
 $$;
 

@@ -6,7 +6,9 @@
  *
  * Invariants
  *   EN31 A customer's cancellation of a membership pays at most its price less the savings that the node
- *        knows. A saving names its period, so it follows that period through transfers and merges. */
+ *        knows. A saving names its period, so it follows that period through transfers and merges.
+ *   EN32 Only HQ's sum of the savings decides what is due. If a cancellation has kept more, the account lists
+ *        the difference, and an exception stays open until it is paid. */
 #ifndef TRIB_CORE_SAVINGS_H
 #define TRIB_CORE_SAVINGS_H
 

@@ -451,12 +451,15 @@ class Savings(MembershipsCase):
         self.chain.wait_booked()
         return self.call(host, "refund-quotes", 200, of={"txn": sale["txn"]}, **more)["amount"]
 
-    def overpaid(self, sale):
+    def overpaid(self, sale, kind="used_days_refunded", figure="overpaid"):
         """What the open exceptions about this sale's refund report."""
         self.chain.wait_booked()
         wait_queued(self.chain)
-        return self.chain.sql("SELECT evidence->>'overpaid' FROM trib.exception WHERE kind = 'used_days_refunded'"
+        return self.chain.sql(f"SELECT evidence->>'{figure}' FROM trib.exception WHERE kind = '{kind}'"
                               f" AND state = 'open' AND evidence->>'sale' = '{sale['txn']}'")
+
+    def underpaid(self, sale):
+        return self.overpaid(sale, "refund_underpaid", "underpaid")
 
     def test_a_cancellation_keeps_the_larger_of_the_days_and_the_savings_of_all_stores(self):
         card, year = self.member()
@@ -579,6 +582,21 @@ class Savings(MembershipsCase):
         self.assertEqual((listed["refund"], second["amount"]), (50000 - 327,) * 2)
         self.assertEqual((before, self.overpaid(year)), ([], [["49673"]]))
         self.assertEqual(self.ask(self.a, "GET", f"orders/{first['order_no']}")[0], 200)
+
+    def test_en32_an_exception_stays_open_while_a_cancellation_keeps_savings_that_were_refunded(self):
+        card, year = self.member()
+        cakes = self.shop(self.a, card, 2000000, 2)
+        nothing = self.refund(self.a, year)
+        reports = [self.underpaid(year)]
+
+        for _ in range(2):
+            self.refund(self.a, cakes, lines=[{"line": 1, "qty": 1000}])
+            reports.append(self.underpaid(year))
+        second = self.refund(self.a, year)
+        reports.append(self.underpaid(year))
+
+        self.assertEqual((nothing["amount"], second["amount"]), (0, 119673))
+        self.assertEqual(reports, [[], [["20000"]], [["119673"]], []])
 
     def test_support_sees_the_savings_and_what_is_due(self):
         card, month = self.member("gold-month")

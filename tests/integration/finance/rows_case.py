@@ -153,8 +153,8 @@ class RowsCase(unittest.TestCase):
             posting_day="2027-03-01", first_day="2027-03-01", last_day="2027-03-31", gives_tier=True, paid=2500,
             rate_num=0, rate_den=1, ordinal=0) | columns)
 
-    def refund_membership(self, amount, day, seq=2, store=A, days_used=None):
+    def refund_membership(self, amount, day, seq=2, store=A, days_used=None, saved=None):
         """A negative amount is the reversal of the refund with the seq 2."""
         self.insert("trib.membership_refund", store=store, incarnation=1, seq=seq, business_day=day, posting_day=day,
                     of_store=A, of_incarnation=1, of_seq=1, amount=amount, refund_incarnation=1,
-                    refund_seq=seq if amount > 0 else 2, days_used=days_used)
+                    refund_seq=seq if amount >= 0 else 2, days_used=days_used, saved=saved)
