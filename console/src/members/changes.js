@@ -140,7 +140,8 @@ const merge = (data, reload) =>
           '这就是当前账户，请输入另一个账户的号码。',
           'That is this account. Enter a number of the other one.',
         )
-      if (isFormOpen()) confirmMerge(data, into, reload)
+      const now = await get('/accounts/' + data.account)
+      if (isFormOpen()) confirmMerge({ ...data, ...now, member: data.member }, into, reload)
     },
   })
 
