@@ -269,11 +269,11 @@ static bool names_account(const struct agent_command *c, const struct agent_load
 	return c->verb != AGENT_VERB_CANCEL && (c->card_no != NULL || c->account != NULL);
 }
 
-/* A plain sale or top-up reads none. */
+/* A plain sale or top-up reads none. A queued order may have the price of a tier that has ended since (EN31). */
 static bool needs_memberships(const struct agent_command *c, const struct account *a)
 {
 	if (c->verb == AGENT_VERB_SALE &&
-	    (c->sale.membership != NULL || c->sale.package.id != NULL))
+	    (c->sale.membership != NULL || c->sale.package.id != NULL || agent_is_from_queue(c)))
 		return true;
 	return (c->verb == AGENT_VERB_SALE || c->verb == AGENT_VERB_TOP_UP) && a->paid_tiers.n > 0;
 }

@@ -560,13 +560,16 @@ class Savings(MembershipsCase):
         self.agreed(card, self.a, self.b, tier="gold")
         wait_until(lambda: self.ask(self.b, "GET", "queued-orders")[1]["queued"]["enabled"])
 
-        with self.chain.offline(self.b):
-            self.order(self.b, "sales", 202, card_no=card, queue=True,
-                       lines=[{"sku": "cake", "qty": 1000, "amount": 20000}])
-            refund = self.refund(self.b, month)
+        with self.chain.offline(self.a):  # it has the value, so the order is paid after HQ has ended the tier
+            with self.chain.offline(self.b):
+                self.order(self.b, "sales", 202, card_no=card, queue=True,
+                           lines=[{"sku": "cake", "qty": 1000, "amount": 20000}])
+                refund = self.refund(self.b, month)
+            wait_until(lambda: self.underpaid(month))
+            self.chain.wait_at_rest(self.b)
         wait_until(lambda: self.ask(self.b, "GET", "queued-orders")[1]["queued"]["count"] == 0)
 
-        self.assertEqual((refund["amount"], self.overpaid(month)), (500, []))
+        self.assertEqual((refund["amount"], self.overpaid(month), self.underpaid(month)), (500, [], []))
         self.assertEqual(self.agreed(card, self.a, self.b, tier=None)["memberships"], [])
 
     def test_goods_that_come_back_after_the_cancellation_bring_a_second_refund_which_is_compared_too(self):
