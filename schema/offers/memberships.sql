@@ -231,14 +231,16 @@ BEGIN
 END
 $$;
 
--- Keeps one exception of this kind open for a membership's sale, or none if `txn`, its refund, is null. `figures` is
--- the rest of the evidence. An exception that a user has closed stays closed.
+-- Keeps one exception of this kind open for a membership's sale, or none if `txn`, its refund, is null. Its evidence
+-- has `fen` under the name `figure`. If users have closed an exception, only a larger amount opens another one.
 CREATE OR REPLACE FUNCTION trib.report_membership_refund(
-	its_kind text, sale trib.membership, txn text, by_store integer, holder uuid, figures jsonb
+	its_kind text, sale trib.membership, txn text, by_store integer, holder uuid, refunded bigint, figure text,
+	fen bigint
 ) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	sale_txn text := concat_ws('-', trib.party_name(sale.store), sale.incarnation, sale.seq);
+	figures jsonb := jsonb_build_object('refunded', refunded, figure, fen);
 BEGIN
 	UPDATE trib.exception
 	SET evidence = evidence || figures
@@ -254,7 +256,8 @@ BEGIN
 	WHERE txn IS NOT NULL AND NOT EXISTS (
 		SELECT
 		FROM trib.exception
-		WHERE kind = its_kind AND evidence->>'txn' = txn AND (closed_at IS NULL OR closed_by IS NOT NULL)
+		WHERE kind = its_kind AND evidence->>'txn' = txn
+			AND (closed_at IS NULL OR closed_by IS NOT NULL AND (evidence->>figure)::bigint >= fen)
 	);
 END
 $$;
@@ -289,8 +292,9 @@ BEGIN
 	ORDER BY r.business_day DESC, r.seq DESC, r.store
 	LIMIT 1;
 
-	PERFORM trib.report_membership_refund('used_days_refunded', sale, x.txn, x.store, x.account,
-		jsonb_build_object('refunded', x.refunded, 'overpaid', x.overpaid));
+	PERFORM trib.report_membership_refund(
+		'used_days_refunded', sale, x.txn, x.store, x.account, x.refunded, 'overpaid', x.overpaid
+	);
 
 	SELECT m.account, r.store, concat_ws('-', trib.party_name(r.store), r.incarnation, r.seq) AS txn, m.refunded,
 		underpaid
@@ -307,8 +311,9 @@ BEGIN
 	ORDER BY r.saved DESC, r.seq, r.store
 	LIMIT 1;
 
-	PERFORM trib.report_membership_refund('refund_underpaid', sale, x.txn, x.store, x.account,
-		jsonb_build_object('refunded', x.refunded, 'underpaid', x.underpaid));
+	PERFORM trib.report_membership_refund(
+		'refund_underpaid', sale, x.txn, x.store, x.account, x.refunded, 'underpaid', x.underpaid
+	);
 END
 $$;
 

@@ -33,11 +33,11 @@ const ADVICE = {
       'or when a pause ended early. Ask the store, and decide whether to claim the excess from the customer.',
   ],
   refund_underpaid: [
-    '取消时扣除的已享优惠多于总部现有的记录，通常是因为会员随后退了货。请联系会员，对原交易再退一次款，本异常随即自动关闭。' +
-      '若会员从未退货，请运维人员检查该门店的主机。',
-    'The cancellation kept more savings than HQ has on record, usually because goods came back afterwards. Contact ' +
-      'the member, and refund the original sale again, which closes this exception. If no goods came back, ask the ' +
-      'sysadmin to check the store’s host.',
+    '取消时扣除的已享优惠多于总部现有的记录，通常是因为会员随后退了货。若该会员在这家门店还有离线订单，请先等其扣款。' +
+      '否则请联系会员，对原交易再退一次款，本异常随即自动关闭。若两者都不是，请运维人员检查该门店的主机。',
+    'The cancellation kept more savings than HQ has on record, usually because goods came back afterwards. If the ' +
+      'member has a queued order in this store, wait until it is paid. Otherwise contact the member, and refund the ' +
+      'original sale again, which closes this exception. If neither explains it, ask the sysadmin to check the host.',
   ],
   entries_lost: [
     '这些记录只存在于已丢失的主机或原中继上。请与收银机自己的记录、总部的系统日志核对，并告知财务。',

@@ -57,19 +57,36 @@ class Unearned(RowsCase):
 
                 self.assertEqual(self.rows("SELECT evidence->'overpaid' FROM trib.exception"), overpaid)
 
+    def cancel_for_savings(self, amount, recorded, booked):
+        self.refund_membership(amount, "2027-03-20", days_used=11, saved=recorded)
+        self.insert("trib.membership_saving", store=A, incarnation=1, seq=1, amount=booked)
+        self.insert("trib.membership_period", store=A, incarnation=1, seq=1, transfer_no=0, is_last=False,
+                    first_day="2027-03-10", last_day="2027-03-19", paid_days="{[2027-03-10,2027-04-09]}")
+
+    def underpaid(self):
+        self.rows("SELECT trib.compare_membership_refund(m) FROM trib.membership m")
+        return self.rows("SELECT evidence->'underpaid' FROM trib.exception WHERE state = 'open'")
+
     def test_en32_savings_that_only_a_refund_has_recorded_are_reported_as_due(self):
         """The days after 03-20 are worth 1613."""
         for amount, recorded, booked, due in ((0, 2500, 0, [(1613,)]), (0, 2500, 2499, [(1,)]), (0, 2500, 2500, []),
                                               (400, 2000, 2000, [(100,)]), (1613, 500, 0, [])):
             with self.case(amount, recorded, booked):
-                self.refund_membership(amount, "2027-03-20", days_used=11, saved=recorded)
-                self.insert("trib.membership_saving", store=A, incarnation=1, seq=1, amount=booked)
-                self.insert("trib.membership_period", store=A, incarnation=1, seq=1, transfer_no=0, is_last=False,
-                            first_day="2027-03-10", last_day="2027-03-19", paid_days="{[2027-03-10,2027-04-09]}")
+                self.cancel_for_savings(amount, recorded, booked)
 
-                self.rows("SELECT trib.compare_membership_refund(m) FROM trib.membership m")
+                self.assertEqual(self.underpaid(), due)
 
-                self.assertEqual(self.rows("SELECT evidence->'underpaid' FROM trib.exception"), due)
+    def test_en32_an_exception_that_users_have_closed_opens_again_for_a_larger_amount(self):
+        self.cancel_for_savings(0, 2500, 2400)
+        self.underpaid()
+        self.insert("trib.proposal", kind="exception", subject="1", action="close", terms={}, reason="paid in cash",
+                    proposed_by="lin")
+        self.rows("SELECT trib.close_exception(e.id, p.id, 0) FROM trib.exception e, trib.proposal p")
+
+        same = self.underpaid()
+        self.rows("UPDATE trib.membership_saving SET amount = 2399")
+
+        self.assertEqual((same, self.underpaid()), ([], [(101,)]))
 
     def test_a_receiver_has_only_the_days_left_even_before_the_tier_review(self):
         self.rows("UPDATE trib.membership SET first_day = {}, last_day = {}", self.day(-10), self.day(20))
