@@ -5,7 +5,8 @@
 -- Invariants
 --   B41  A return counts only against a grant of the same lot. Otherwise a host could invent a top-up and return it.
 --   B42  The refunds of a sale put no more into a lot than the sale took from it.
---   B43  Other stores refund no more at the seller's cost than the sale's services have cost.
+--   B43  Other stores refund at the seller's cost only what is left of the sale's services. They reverse no more
+--        discounts than the sale has had.
 
 -- The grants that count against a store's quotas. A new incarnation continues the count, because a host can request
 -- one. Grants to a revoked incarnation do not count, so that a thief's grants do not stop the new host.
@@ -276,32 +277,35 @@ BEGIN
 END
 $$;
 
--- Returns what a sale's services have cost, in fen (B43). That is the whole `payable` (2) of a sale (36) with a
--- membership (20), or with an effect (15) whose unit (2) is value (1) and whose terms (5) have an item (9). Otherwise
--- it is the `net` (5), or else the `amount` (4), of each line (3) with is_service (48), and of its options (46).
-CREATE OR REPLACE FUNCTION trib.price_of_services(entry bytea) RETURNS bigint LANGUAGE plpgsql IMMUTABLE AS $$
+-- Returns what a sale's services have cost (`fen`), and all that was taken off its price (`off`); both are 0 if it has
+-- no service (B43). A sale (36) is all service if it has a membership (20), or an effect (15) whose unit (2) is value
+-- (1) and whose terms (5) have an item (9). Otherwise its lines (3) with is_service (48) count, with their options
+-- (46). A sale has a `list_amount` (1) and a `payable` (2), and a line a `net` (5) or else an `amount` (4).
+CREATE OR REPLACE FUNCTION trib.services_of(entry bytea, OUT fen bigint, OUT off bigint)
+LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
 	sale bytea := trib.field_of(entry, 36);
 	line bytea;
 	is_of_service boolean := false;
-	fen bigint := 0;
 BEGIN
-	IF trib.field_of(sale, 20) IS NOT NULL OR EXISTS (
-		SELECT
-		FROM trib.fields_of(entry, 15) x
-		WHERE trib.int_of(x, 2) = 1 AND trib.field_of(trib.field_of(x, 5), 9) IS NOT NULL
-	) THEN
-		RETURN trib.int_of(sale, 2);
-	END IF;
 	FOR line IN SELECT trib.fields_of(sale, 3) LOOP
 		IF trib.int_of(line, 46) = 0 THEN
 			is_of_service := trib.int_of(line, 48) <> 0;
 		END IF;
 		IF is_of_service OR trib.int_of(line, 48) <> 0 THEN
-			fen := fen + trib.number_of(coalesce(trib.field_of(line, 5), trib.field_of(line, 4)));
+			fen := coalesce(fen, 0)
+				+ trib.number_of(coalesce(trib.field_of(line, 5), trib.field_of(line, 4)));
 		END IF;
 	END LOOP;
-	RETURN fen;
+	IF trib.field_of(sale, 20) IS NOT NULL OR EXISTS (
+		SELECT
+		FROM trib.fields_of(entry, 15) x
+		WHERE trib.int_of(x, 2) = 1 AND trib.field_of(trib.field_of(x, 5), 9) IS NOT NULL
+	) THEN
+		fen := trib.int_of(sale, 2);
+	END IF;
+	off := CASE WHEN fen IS NULL THEN 0 ELSE trib.int_of(sale, 1) - trib.int_of(sale, 2) END;
+	fen := coalesce(fen, 0);
 END
 $$;
 

@@ -30,6 +30,8 @@ static int check_receipt(struct folding *f, const Trib__V1__Refund *b)
 		return fold_refuse(f, "the days used are out of bounds");
 	if (!money_is_amount(b->saved, 0))
 		return fold_refuse(f, "the savings are out of bounds");
+	if (b->for_services < 0 || b->for_services > b->amount)
+		return fold_refuse(f, "the refund's amount or rest is out of bounds");
 	if (!e->has_account &&
 	    (!is_own || b->n_back > 0 || b->n_credited > 0 || b->points_clawed_back != 0 ||
 	     b->points_returned != 0 || b->is_of_membership))

@@ -82,6 +82,7 @@ static int put_back(const struct receipt *of, const struct progress *p, int64_t 
 struct contents {
 	bool has_services, has_goods; /* pieces or money */
 	bool returns_services; /* pieces */
+	int64_t for_services; /* fen */
 };
 
 static struct contents contents_of(const Trib__V1__Sale *sale, const Trib__V1__Refund *b)
@@ -97,6 +98,7 @@ static struct contents contents_of(const Trib__V1__Sale *sale, const Trib__V1__R
 		if (is_of_service || l->is_service) {
 			x.has_services |= back.qty_milli != 0 || back.amount != 0;
 			x.returns_services |= back.qty_milli != 0;
+			x.for_services += back.amount;
 		} else {
 			x.has_goods |= back.qty_milli != 0 || back.amount != 0;
 		}
@@ -276,6 +278,8 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 
 	e.refund->has_is_service = e.refund->is_service = e.refund->has_of_node &&
 							  is_service(of->entry, e.refund);
+	e.refund->for_services = contents_of(of->entry->sale, e.refund).for_services;
+	e.refund->has_for_services = e.refund->for_services != 0;
 	p = (struct progress){ of->refunded, of->refunded + e.refund->amount };
 	if (draft_init(&d, a, of->entry->n_effects + (size_t)acc->n_slices + 1) < 0 ||
 	    pay_out(of, t->business_day, &p, a, e.refund, &others) < 0 ||

@@ -42,20 +42,38 @@ static void put_numbers(struct pg_buffer **columns, size_t n_columns, const int6
 		pg_field_i64(columns[i], row[i]);
 }
 
-static bool is_at_sellers_cost(const Trib__V1__Entry *e)
+/* What an entry refunds of its sale's services (B43), in fen. */
+struct services_back {
+	int64_t amount;
+	int64_t off; /* discounts and points, if they come back at another store's cost */
+};
+
+/* False: nothing. A refund at the seller's cost counts in full, whatever lines it names. */
+static bool services_back_of(const Trib__V1__Entry *e, struct services_back *ret)
 {
-	return entry_revenue_store(e) != e->node;
+	const Trib__V1__Refund *b = entry_refund(e);
+
+	if (entry_revenue_store(e) == e->node) {
+		*ret = (struct services_back){ .amount = b != NULL ? b->for_services : 0 };
+		return ret->amount != 0;
+	}
+	*ret = (struct services_back){ .amount = b->amount, .off = b->paid_by_points };
+	for (size_t i = 0; i < b->n_discounts; i++)
+		ret->off += b->discounts[i]->amount;
+	return true;
 }
 
 bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 {
 	bool is_apart = g->late != NULL && late_refunds_twice(g->late, g->verdict);
 	Trib__V1__SliceBack **back;
+	struct services_back services;
 	struct pg_buffer *columns[6];
 	size_t n = 0;
 
 	for (size_t i = 0; i < g->n_refunds; i++)
-		n += entry_slices_back(g->refunds[i], &back) + is_at_sellers_cost(g->refunds[i]);
+		n += entry_slices_back(g->refunds[i], &back) +
+		     services_back_of(g->refunds[i], &services);
 	begin_numbers(p, columns, 6, n);
 	for (size_t i = 0; i < g->n_refunds; i++) {
 		size_t n_back = entry_slices_back(g->refunds[i], &back);
@@ -63,10 +81,11 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 		struct receipt_change c;
 
 		(void)receipt_change_of(g->refunds[i], &c);
-		if (is_at_sellers_cost(g->refunds[i]))
+		if (services_back_of(g->refunds[i], &services))
 			put_numbers(columns, 6,
 				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq, 0,
-						       c.amount, 0 });
+						       sign * services.amount,
+						       sign * services.off });
 		for (size_t k = 0; k < n_back; k++) {
 			const Trib__V1__SliceBack *s = back[k];
 			int64_t lot = lot_uncredit(s->lot);

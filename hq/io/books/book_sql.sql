@@ -500,8 +500,8 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 
 -- name: put_back(stores, incarnations, seqs, lots, amounts, principals, holder)
 -- B42: the refunds of a sale put at most into a lot what the sale took from it. `max_fen` and `max_p` are the highest
--- running sums, so the bound holds after each refund (G7). The lot 0 stands for the seller's revenue, of which other
--- stores take at most the price of the sale's services (B43).
+-- running sums, so the bound holds after each refund (G7). The lot 0 stands for the sale's services (B43), and its
+-- `principal` for discounts and points.
 WITH d AS (
 	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
 		max(way_fen) AS max_fen, max(way_p) AS max_p
@@ -541,9 +541,12 @@ FROM (
 	) b ON true,
 	coalesce(j.bytes[d.seq - r.first_seq + 1],
 		(SELECT bytes FROM trib.entry_at(r.store, r.incarnation_no, d.seq))) sale,
-	trib.taken_by(sale, d.lot) t
-WHERE coalesce(b.fen, 0) + d.max_fen > CASE d.lot WHEN 0 THEN trib.price_of_services(sale) ELSE t.fen END
-	OR coalesce(b.principal, 0) + d.max_p > t.principal
+	LATERAL (
+		SELECT * FROM trib.taken_by(sale, d.lot) WHERE d.lot <> 0
+		UNION ALL
+		SELECT * FROM trib.services_of(sale) WHERE d.lot = 0
+	) t
+WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
 
 -- name: received_by(stores, incarnations, seqs, receivers)
 -- Fails if a store pays back a receipt of its own from another store's merchant account, unless that receipt is store

@@ -95,6 +95,9 @@ static json_t *put_back_of(const Trib__V1__Entry *e)
 	size_t n = entry_slices_back(e, &back);
 	json_t *rows = json_array();
 
+	if (entry_refund(e) != NULL && entry_refund(e)->for_services > 0)
+		sqljson_append(rows, json_pack("[i, I, i]", 0,
+					       (json_int_t)entry_refund(e)->for_services, 0));
 	for (size_t i = 0; i < n; i++) {
 		const Trib__V1__SliceBack *s = back[i];
 		int64_t lot = lot_uncredit(s->lot);

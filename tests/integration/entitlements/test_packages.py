@@ -593,13 +593,13 @@ class OtherHosts(WantsCase):
         self.assertEqual([m for m in self.b.messages if m.HasField("grant")], [])
         self.b.granted(self.b.want("7306", 8000, lot=lot))
 
-    def fetch_receipt(self, store, card, sale):
+    def fetch_receipt(self, store, card, sale, refunded):
         self.a.sync()
         store.want(receipt=downs().ReceiptName(store="0101", incarnation=1, seq=sale), ttl=60000)
         recall = self.a.next_message("receipt_recall", lambda body: body.receipt.seq == sale)
         self.a.apply()
         self.a.write(card, receipt_handed_over=entries().ReceiptHandedOver(
-            of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
+            of_incarnation=1, of_seq=sale, refunded=refunded, recall_seq=recall.seq))
         self.a.sync()
         store.next_message("receipt_grant")
         store.apply()
@@ -610,25 +610,35 @@ class OtherHosts(WantsCase):
         mixed = [m.SaleLine(sku=sku, qty_milli=1000, amount=amount, **marks) for sku, amount, marks in (
             ("cut", 100, {"is_service": True}), ("wash", 20, {"is_option": True}),
             ("cake", 350, {}), ("candle", 30, {"is_option": True}))]
+        invented = {"returned": m.Returned(qty_milli=[1000, 0, 0, 0], amounts=[10, 0, 0, 0]),
+                    "discounts": [m.DiscountBack(rule="x", amount=1, by_hq=1)]}
 
         def revenue():
             return int(self.chain.sql("SELECT sum(credit - debit) FROM book.trial_balance"
                                       " WHERE ledger_account = 'revenue(0101)'")[0][0])
 
-        for card, lines, amounts, lost in (("7307", [], [500], 0), ("7308", mixed, [100, 20, 1], 120)):
+        def refund(amount, **more):
+            return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
+                            paid_out=[m.Tender(type="cash", amount=amount)], **more)
+
+        for card, lines, at_home, amounts, more, lost in (
+                ("7307", [], 0, [500], {}, 0), ("7308", mixed, 0, [100, 20, 1], {}, 120),
+                ("7309", mixed, 100, [20, 1], {}, 20), ("7310", mixed, 0, [10], invented, 0)):
             self.a.open(card)
             sale = self.a.write(card, sale=m.Sale(list_amount=500, payable=500, lines=lines,
                                                   tenders=[m.Tender(type="cash", amount=500)]))
-            self.fetch_receipt(store, card, sale)
+            if at_home:
+                self.a.write(card, refund=refund(at_home, for_services=at_home))
+            self.fetch_receipt(store, card, sale, at_home)
             before = revenue()
 
             for amount in amounts:
-                store.write(card, refund=m.Refund(
-                    of_node=self.a.node, of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
-                    is_service=True, paid_out=[m.Tender(type="cash", amount=amount)]))
+                store.write(card, refund=refund(amount, of_node=self.a.node, is_service=True, **more))
                 store.sync()
             (exception,), = self.chain.sql("SELECT id FROM book.exception e"
                                            " WHERE e::text LIKE '%it refunds goods%' AND state = 'open'")
-            approvers.decide(exception, "write_off", "--to", "receivable")
 
-            self.assertEqual(before - revenue(), lost)
+            self.assertEqual(before - revenue(), lost, card)
+            if more is not invented:  # that one would be discarded
+                approvers.decide(exception, "write_off", "--to", "receivable")
+                self.assertEqual(before - revenue(), lost, card)

@@ -134,6 +134,23 @@ class Pages(RefundCase):
         self.assertIn("two refunds", refusal["error"]["detail"])
         self.assertEqual([now - then for now, then in zip(self.revenue(), revenue)], [11400 + 16900, -11400 - 11300])
 
+    def test_b43_each_refund_of_a_service_leaves_less_that_others_can_charge_to_the_seller(self):
+        sale = self.order(self.a, "sales", card_no=self.booked_card(self.a, 100), lines=[line("CUT", 4), line("CAKE")],
+                          manual_off=3390, tenders=cash(30510))
+        one = [{"line": 1, "qty": 1000}]
+
+        undone = self.refund(self.a, sale, lines=one)
+        self.call(self.a, f"orders/{undone['order_no']}/cancel", 200, verb="refund")
+        self.refund(self.a, sale, lines=[*one, {"line": 2, "qty": 1000}])
+        self.refund(self.b, sale, lines=one)
+        self.chain.wait_at_rest()
+        self.hq(f"transactions/{sale['txn']}/refund", 202, lines=one)
+        self.chain.wait_booked()
+
+        self.assertEqual(self.chain.sql("SELECT fen, principal FROM trib.put_back"
+                                        f" WHERE lot = 0 AND seq = {sale['txn'].rpartition('-')[2]}"),
+                         [[str(3 * 5085), "565"]])
+
     @pytest.mark.slow
     def test_services_count_for_the_seller_and_cancellations_are_no_refunds(self):
         before, (card, _) = self.totals(), self.bought()
