@@ -84,6 +84,7 @@ class Writer:
         self.store, self.prng = store, prng
         self.rest = collections.defaultdict(dict)  # of each card: {seq: [lot or None, what can be refunded]}
         self.refunds = collections.defaultdict(list)
+        self.regulars = ()  # cards that get no bad refund, which would quarantine hundreds of their later entries
 
     def write(self, card, day):
         store, prng = self.store, self.prng
@@ -91,7 +92,7 @@ class Writer:
         refundable = [seq for seq, (_, rest) in self.rest[card].items() if rest > 0]
         draw, amount = prng.random(), prng.choice([1, 500, 1000, 1000, 2000, 5000, prng.randint(1, 6000)])
         if draw < 0.2 and refundable:
-            self.refund(card, prng.choice(refundable), is_too_much=draw < 0.005)
+            self.refund(card, prng.choice(refundable), is_too_much=draw < 0.005 and card not in self.regulars)
         elif draw < 0.25 and self.refunds[card]:
             seq, body, effects = self.refunds[card].pop()
             store.undo(card, seq, body, effects)
@@ -157,7 +158,10 @@ class Random(HostileCase):
             writers[0].store.open(card)
             for _ in range(prng.choice([1, 4, 8, 12, 40])):
                 visits[DAY - prng.randint(1, N_DAYS)] += [(prng.choice(writers), card)] * prng.choice([1, 1, 2, 3])
-        for card in (cards[0], to_merge[-2]):  # these fill several rows of trib.account_sum
+        regulars = cards[0], to_merge[-2]  # these fill several rows of trib.account_sum
+        for writer in writers:
+            writer.regulars = regulars
+        for card in regulars:
             for _ in range(350):
                 visits[DAY - prng.randint(1, N_DAYS)].append((prng.choice(writers[1:]), card))
         for n in range(N_ROUNDS):
