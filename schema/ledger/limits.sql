@@ -277,24 +277,32 @@ BEGIN
 END
 $$;
 
--- Returns what a sale's services have cost (`fen`), and all that was taken off its price (`off`); both are 0 if it has
--- no service (B43). A sale (36) is all service if it has a membership (20), or an effect (15) whose unit (2) is value
--- (1) and whose terms (5) have an item (9). Otherwise its lines (3) with is_service (48) count, with their options
--- (46). A sale has a `list_amount` (1) and a `payable` (2), and a line a `net` (5) or else an `amount` (4).
+-- Returns what was paid for a sale's services (`fen`), and all that was taken off its price (`off`); both are 0 if it
+-- has no service (B43). A sale (36) is all service if it has a membership (20), or an effect (15) whose unit (2) is
+-- value (1) and whose terms (5) have an item (9). Otherwise its lines (3) with is_service (48) count, with their
+-- options (46). Of a partial sale, each counts with its share, rounded up.
+--
+-- A sale has `list_amount` (1), `payable` (2), `paid_by_points` (16), and discounts (4) with an `amount` (2). A line
+-- has a `net` (5), or else an `amount` (4).
 CREATE OR REPLACE FUNCTION trib.services_of(entry bytea, OUT fen bigint, OUT off bigint)
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
 	sale bytea := trib.field_of(entry, 36);
+	payable numeric := trib.int_of(sale, 2);
+	due bigint;
+	net bigint;
 	line bytea;
 	is_of_service boolean := false;
 BEGIN
+	off := trib.int_of(sale, 16) + (SELECT coalesce(sum(trib.int_of(d, 2)), 0) FROM trib.fields_of(sale, 4) d);
+	due := greatest(trib.int_of(sale, 1) - off, 1);
 	FOR line IN SELECT trib.fields_of(sale, 3) LOOP
 		IF trib.int_of(line, 46) = 0 THEN
 			is_of_service := trib.int_of(line, 48) <> 0;
 		END IF;
 		IF is_of_service OR trib.int_of(line, 48) <> 0 THEN
-			fen := coalesce(fen, 0)
-				+ trib.number_of(coalesce(trib.field_of(line, 5), trib.field_of(line, 4)));
+			net := trib.number_of(coalesce(trib.field_of(line, 5), trib.field_of(line, 4)));
+			fen := coalesce(fen, 0) + div(net * payable + due - 1, due);
 		END IF;
 	END LOOP;
 	IF trib.field_of(sale, 20) IS NOT NULL OR EXISTS (
@@ -302,10 +310,10 @@ BEGIN
 		FROM trib.fields_of(entry, 15) x
 		WHERE trib.int_of(x, 2) = 1 AND trib.field_of(trib.field_of(x, 5), 9) IS NOT NULL
 	) THEN
-		fen := trib.int_of(sale, 2);
+		fen := payable;
+	ELSIF fen IS NULL THEN
+		SELECT 0, 0 INTO fen, off;
 	END IF;
-	off := CASE WHEN fen IS NULL THEN 0 ELSE trib.int_of(sale, 1) - trib.int_of(sale, 2) END;
-	fen := coalesce(fen, 0);
 END
 $$;
 

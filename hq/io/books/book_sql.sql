@@ -504,7 +504,7 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 -- `principal` for discounts and points.
 WITH d AS (
 	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
-		max(way_fen) AS max_fen, max(way_p) AS max_p
+		min(way_fen) AS min_fen, max(way_fen) AS max_fen, max(way_p) AS max_p
 	FROM (
 		SELECT *, sum(fen) OVER w AS way_fen, sum(p) OVER w AS way_p
 		FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[], @lots::int8[], @amounts::int8[],
@@ -526,12 +526,13 @@ END)
 FROM (
 	-- The sales are grouped by their row of trib.journal, so that each row's bytes are read once.
 	SELECT store, incarnation_no, (SELECT first_seq FROM trib.entry_at(store, incarnation_no, seq)),
-		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps
+		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps,
+		array_agg(min_fen) AS mins
 	FROM d
 	GROUP BY 1, 2, 3
 ) r,
 	trib.bytes_of_row(r.store, r.incarnation_no, r.first_seq) j(bytes),
-	unnest(r.seqs, r.lots, r.fens, r.ps) AS d(seq, lot, max_fen, max_p)
+	unnest(r.seqs, r.lots, r.fens, r.ps, r.mins) AS d(seq, lot, max_fen, max_p, min_fen)
 	LEFT JOIN LATERAL (
 		SELECT fen, principal
 		FROM trib.put_back b
@@ -547,6 +548,8 @@ FROM (
 		SELECT * FROM trib.services_of(sale) WHERE d.lot = 0
 	) t
 WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
+	-- A refund that was written off has not counted, so its reversal must not make room.
+	OR d.lot = 0 AND @holder::int8 = 0 AND coalesce(b.fen, 0) + d.min_fen < 0
 
 -- name: received_by(stores, incarnations, seqs, receivers)
 -- Fails if a store pays back a receipt of its own from another store's merchant account, unless that receipt is store

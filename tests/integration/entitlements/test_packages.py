@@ -489,6 +489,7 @@ class OtherHosts(WantsCase):
     @classmethod
     def prepare(cls):
         cls.version = publish(cls.chain, {**RULES, "points": [], "packages": [MASSAGE]})
+        cls.approvers = Approvers(cls.chain)
 
     def tearDown(self):
         self.prove()
@@ -604,8 +605,32 @@ class OtherHosts(WantsCase):
         store.next_message("receipt_grant")
         store.apply()
 
+    def quarantined_refunds(self, store):
+        return [row[0] for row in self.chain.sql(
+            "SELECT id FROM trib.exception e WHERE e::text LIKE '%it refunds goods%' AND state = 'open'"
+            f" AND store = {store.node}")]
+
+    def test_b43_the_reversal_of_a_refund_that_was_written_off_makes_no_room(self):
+        m, store = entries(), self.b
+        self.a.header = store.header = {"rules_version": self.version}
+        self.a.open("7312")
+        sale = self.a.sale("7312", 500)
+        self.fetch_receipt(store, "7312", sale, 0)
+        of_goods = {"of_node": self.a.node, "of_incarnation": 1, "of_seq": sale, "amount": 400, "rest": 100,
+                    "paid_out": [m.Tender(type="cash", amount=400)]}
+        false = m.Refund(**of_goods, for_services=400)
+        written_off = store.write("7312", refund=false)
+        store.sync()
+        self.approvers.decide(*self.quarantined_refunds(store), "write_off", "--to", "receivable")
+
+        store.write("7312", refund=m.Refund(**of_goods))
+        store.undo("7312", written_off, false)
+        store.sync()
+
+        self.assertEqual(len(self.quarantined_refunds(store)), 1)
+
     def test_b43_refunded_goods_cost_the_seller_nothing_if_a_host_calls_them_a_service(self):
-        m, store, approvers = entries(), self.c, Approvers(self.chain)
+        m, store = entries(), self.c
         self.a.header = store.header = {"rules_version": self.version}
         mixed = [m.SaleLine(sku=sku, qty_milli=1000, amount=amount, **marks) for sku, amount, marks in (
             ("cut", 100, {"is_service": True}), ("wash", 20, {"is_option": True}),
@@ -618,15 +643,16 @@ class OtherHosts(WantsCase):
                                       " WHERE ledger_account = 'revenue(0101)'")[0][0])
 
         def refund(amount, **more):
-            return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
+            return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=paid - amount,
                             paid_out=[m.Tender(type="cash", amount=amount)], **more)
 
-        for card, lines, at_home, amounts, more, lost in (
-                ("7307", [], 0, [500], {}, 0), ("7308", mixed, 0, [100, 20, 1], {}, 120),
-                ("7309", mixed, 100, [20, 1], {}, 20), ("7310", mixed, 0, [10], invented, 0)):
+        for card, lines, paid, at_home, amounts, more, lost in (
+                ("7307", [], 500, 0, [500], {}, 0), ("7308", mixed, 500, 0, [100, 20, 1], {}, 120),
+                ("7309", mixed, 500, 100, [20, 1], {}, 20), ("7310", mixed, 100, 0, [24, 1], {}, 24),
+                ("7311", mixed, 100, 0, [10], invented, 0)):
             self.a.open(card)
-            sale = self.a.write(card, sale=m.Sale(list_amount=500, payable=500, lines=lines,
-                                                  tenders=[m.Tender(type="cash", amount=500)]))
+            sale = self.a.write(card, sale=m.Sale(list_amount=500, payable=paid, lines=lines,
+                                                  tenders=[m.Tender(type="cash", amount=paid)]))
             if at_home:
                 self.a.write(card, refund=refund(at_home, for_services=at_home))
             self.fetch_receipt(store, card, sale, at_home)
@@ -635,10 +661,9 @@ class OtherHosts(WantsCase):
             for amount in amounts:
                 store.write(card, refund=refund(amount, of_node=self.a.node, is_service=True, **more))
                 store.sync()
-            (exception,), = self.chain.sql("SELECT id FROM book.exception e"
-                                           " WHERE e::text LIKE '%it refunds goods%' AND state = 'open'")
+            exception, = self.quarantined_refunds(store)
 
             self.assertEqual(before - revenue(), lost, card)
             if more is not invented:  # that one would be discarded
-                approvers.decide(exception, "write_off", "--to", "receivable")
+                self.approvers.decide(exception, "write_off", "--to", "receivable")
                 self.assertEqual(before - revenue(), lost, card)
