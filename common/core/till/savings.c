@@ -113,6 +113,20 @@ static int64_t discount_back(const Trib__V1__Sale *sale, const char *rule,
 	return sum;
 }
 
+/* What a refund takes back of a saving of its sale. A queued order that was paid after its tier had ended has the
+ * rule's discount as an order discount, which lies on all lines alike. */
+static int64_t saving_back(const Trib__V1__Sale *sale, const Trib__V1__Saving *x,
+			   const Trib__V1__Refund *b)
+{
+	int64_t paid = most(sale->payable, 1), after = least(most(paid - b->rest, 0), paid);
+
+	if (sold_off_by(sale, x->rule) > 0)
+		return discount_back(sale, x->rule, b->returned) -
+		       discount_back(sale, x->rule, b->returned_before);
+	return mul_div_down(x->amount, after, paid) -
+	       mul_div_down(x->amount, most(after - b->amount, 0), paid);
+}
+
 /* What the member has got of a top-up beyond its price, because they had spent its bonus. */
 static int64_t bonus_kept(const Trib__V1__TopUp *top_up, const Trib__V1__RefundTopUp *b)
 {
@@ -132,8 +146,7 @@ int savings_take_back(const Trib__V1__Entry *of, struct arena *a, Trib__V1__Entr
 		int64_t stays = least(kept, most(x.amount, 0));
 
 		if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-			x.amount = discount_back(of->sale, x.rule, e->refund->returned) -
-				   discount_back(of->sale, x.rule, e->refund->returned_before);
+			x.amount = saving_back(of->sale, &x, e->refund);
 		x.amount = stays - x.amount;
 		kept -= stays;
 		r = append(&x, a, e);

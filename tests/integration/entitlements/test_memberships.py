@@ -562,8 +562,8 @@ class Savings(MembershipsCase):
 
         with self.chain.offline(self.a):  # it has the value, so the order is paid after HQ has ended the tier
             with self.chain.offline(self.b):
-                self.order(self.b, "sales", 202, card_no=card, queue=True,
-                           lines=[{"sku": "cake", "qty": 1000, "amount": 20000}])
+                cakes = self.order(self.b, "sales", 202, card_no=card, queue=True,
+                                   lines=[{"sku": "cake", "qty": 2000, "amount": 20000}])
                 refund = self.refund(self.b, month)
             wait_until(lambda: self.underpaid(month))
             self.chain.wait_at_rest(self.b)
@@ -571,6 +571,10 @@ class Savings(MembershipsCase):
 
         self.assertEqual((refund["amount"], self.overpaid(month), self.underpaid(month)), (500, [], []))
         self.assertEqual(self.agreed(card, self.a, self.b, tier=None)["memberships"], [])
+
+        self.order(self.b, "refunds", of={"store": "0102", "order_no": cakes["order_no"]},
+                   lines=[{"line": 1, "qty": 1000}])
+        self.assertEqual(self.underpaid(month), [["1000"]])
 
     def test_goods_that_come_back_after_the_cancellation_bring_a_second_refund_which_is_compared_too(self):
         card, year = self.member()
