@@ -489,7 +489,6 @@ class OtherHosts(WantsCase):
     @classmethod
     def prepare(cls):
         cls.version = publish(cls.chain, {**RULES, "points": [], "packages": [MASSAGE]})
-        cls.approvers = Approvers(cls.chain)
 
     def tearDown(self):
         self.prove()
@@ -593,6 +592,20 @@ class OtherHosts(WantsCase):
         self.assertEqual((money.facts.principal, money.facts.bonus), (0, 0))
         self.assertEqual([m for m in self.b.messages if m.HasField("grant")], [])
         self.b.granted(self.b.want("7306", 8000, lot=lot))
+
+
+@pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts answer only the recalls of receipts")
+class FalseServices(WantsCase):
+    """Store a sells, and a modified host refunds at its cost."""
+
+    @classmethod
+    def prepare(cls):
+        cls.version = publish(cls.chain, {**RULES, "points": []})
+        cls.approvers = Approvers(cls.chain)
+
+    def tearDown(self):
+        self.prove()
 
     def fetch_receipt(self, store, card, sale, refunded):
         self.a.sync()
