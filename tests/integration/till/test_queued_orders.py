@@ -253,7 +253,11 @@ class Queue(QueueCase):
         self.wait_sent()
 
         self.assertEqual([self.state(x)["state"] for x in orders], ["done"] * 5)
-        self.assertEqual([self.of_card(x) for x in (replaced, new_pin, both, first_pin, stays)], [47000] * 4 + [47100])
+        self.assertEqual([self.of_card(x) for x in (replaced, new_pin, both, first_pin)], [47000] * 4)
+        # The merged account's value may still be on its way into the remaining one.
+        self.assertEqual(self.chain.sql(
+            "SELECT sum(principal + in_transit) FROM book.account_balance WHERE account = ANY"
+            f" (trib.kin((SELECT account FROM book.card WHERE {self.chain.is_card(stays)})))"), [["47100"]])
         self.prove()
 
     def test_a_card_or_pin_that_was_replaced_before_does_not_pay(self):
