@@ -615,7 +615,7 @@ class FalseServices(WantsCase):
         self.a.write(card, receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=sale, refunded=refunded, recall_seq=recall.seq))
         self.a.sync()
-        store.next_message("receipt_grant")
+        store.next_message("receipt_grant", lambda body: body.receipt.seq == sale)
         store.apply()
 
     def quarantined_refunds(self, store):
