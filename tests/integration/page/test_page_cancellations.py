@@ -132,7 +132,7 @@ class Cancellations(PageCase):
     def test_each_return_of_goods_makes_its_discount_due_again(self):
         self.shop(300000)
         receipts = [self.shop(5000) and self.receipt for _ in range(2)]
-        self.confirm(self.offer(MEMBERSHIP))
+        self.assertIn("¥55.00 has gone onto your card", self.confirm(self.offer(MEMBERSHIP)).text)
         before = self.account()["balance"]["principal"]
 
         for receipt in receipts:
