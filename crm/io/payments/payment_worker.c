@@ -330,20 +330,24 @@ static void cancel_refused(struct job *j)
 	end_step(j, GATEWAY_DONE, paid_out);
 }
 
-/* If the order has money left that ONLINE refuses, the step ends before it takes any credit. Any other refusal counts
- * as 0, because the money stays on the card, and an earlier call may have taken value. */
+/* If the order may have money left that ONLINE refuses, the step ends before it takes any credit. Any other refusal
+ * counts as 0, because the money stays on the card, and an earlier call may have taken value.
+ *
+ * Only the merchant's cause pays for an order that has become store credit. So the worker never cancels that call, and
+ * if somebody else has, it must not count as 0. */
 static void on_refunded(void *ctx, const struct http_result *r)
 {
 	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
 	const char *code;
 	enum gateway_outcome outcome = outcome_of(r, answer, &code);
 	struct job *j = ctx;
+	bool is_for_rest = j->n_calls_done == 0 && gateway_has(j->row, "cause", "merchant");
 	bool is_order_refused = j->n_calls_done == 0 && outcome == GATEWAY_REFUSED &&
 				strcmp(code, "refund_exceeds_sale") != 0 &&
-				strcmp(code, "order_cancelled") != 0;
+				(is_for_rest || strcmp(code, "order_cancelled") != 0);
 
 	FAULT_POINT("crm.payment_after_undo");
-	if (outcome == GATEWAY_REFUSED)
+	if (outcome == GATEWAY_REFUSED && !is_for_rest)
 		(void)json_array_append_new(j->refused, next_order_no(j));
 	/* The `amount` of a refund is what it pays out, unless it goes back onto the card. */
 	if (outcome == GATEWAY_DONE && is_by_gateway(j))

@@ -285,6 +285,12 @@ class Memberships(PaymentCase):
 
         self.wait_payment(number, state="refunded", paid_out=PRICE - credit)
 
+    def repeat_refund(self, number):
+        """As after a restore."""
+        self.chain.sql(f"DELETE FROM crm.refund WHERE payment = '{number}';"
+                       "UPDATE crm.payment SET state = 'refunding', step = 'refund', paid_out = NULL,"
+                       f" due_at = created_at WHERE number = '{number}'")
+
     def test_cr27_a_repeated_refund_leaves_on_the_card_what_has_come_back_since(self):
         member, number, credit = self.cancelled()
         sale = self.till("/v1/sales", {"card_no": member["card_no"], "amount": credit, "pin": PIN})
@@ -293,12 +299,37 @@ class Memberships(PaymentCase):
         self.till("/v1/refunds", {"of": {"txn": sale["txn"]}})
         self.at_rest()
 
-        self.chain.sql(f"DELETE FROM crm.refund WHERE payment = '{number}';"  # as after a restore
-                       "UPDATE crm.payment SET state = 'refunding', step = 'refund', paid_out = NULL,"
-                       f" due_at = created_at WHERE number = '{number}'")
+        self.repeat_refund(number)
 
         self.wait_payment(number, state="refunded", paid_out=PRICE - credit)
         self.assertEqual((self.refunded(number), self.principal(member)), (PRICE - credit, credit))
+
+    def test_cr27_a_refund_of_nothing_but_store_credit_can_be_repeated(self):
+        for cause in ("customer", "merchant"):
+            member, visitor = self.visit()
+            number = self.bought(visitor)
+            self.age(member, -40)  # no day has begun
+            self.cancel_on_page(visitor, "金卡月卡")
+            self.refund(member, number, cause)
+            self.wait_payment(number, state="refunded")
+
+            self.repeat_refund(number)
+
+            self.wait_payment(number, state="refunded", paid_out=PRICE)
+            self.assertEqual((self.refunded(number), self.principal(member)), (PRICE, 0))
+
+    def test_cr27_a_refund_whose_number_a_thief_has_cancelled_pays_no_part_of_the_price(self):
+        member, number, credit = self.cancelled()
+        self.assertEqual(self.lane(f"/v1/orders/RF{number[2:]}/cancel", verb="refund"), "ok")
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="credited", reason="order_cancelled")
+        self.assertEqual((self.refunded(number), self.principal(member)), (0, credit))
+        self.chain.wait_at_rest()
+        (txn,), = self.chain.sql(f"SELECT txn FROM crm.payment WHERE number = '{number}'")
+        self.call("POST", f"/v1/transactions/{txn}/refund", {"amount": PRICE - credit, "reason": "a test"})
+        wait_until(lambda: self.principal(member) == PRICE)
 
     def test_cr27_the_lane_cannot_cancel_a_refund_that_the_gateway_has_paid(self):
         member, visitor = self.visit()
