@@ -1642,32 +1642,32 @@ END
 $$;
 
 -- The sweep of a closed account (B84). It opens the exception `value_after_closing` if the account has value, and
--- closes it if not. After a restore, it does nothing until the payout and the stores' returns are booked again.
+-- closes it if not. More value opens another exception, so that no decision about the smaller amount can close it.
+-- After a restore, it does nothing until the payout and the stores' returns are booked again.
 CREATE OR REPLACE FUNCTION trib.sweep_closed(a trib.account) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	fen bigint := trib.value_left(a.account);
-	noted bigint;
 BEGIN
 	IF EXISTS (SELECT FROM trib.card_redo_open WHERE account = a.account)
 		OR EXISTS (SELECT FROM trib.holding WHERE account = a.account AND (principal | bonus) < 0)
 	THEN
 		RETURN;
 	END IF;
-	SELECT id
-	INTO noted
+	PERFORM trib.close_exception(id, NULL, 0)
 	FROM trib.exception
+	WHERE kind = 'value_after_closing' AND account = a.account AND state = 'open'
+		AND (fen = 0 OR (evidence->>'value')::bigint < fen);
+
+	UPDATE trib.exception
+	SET evidence = evidence || jsonb_build_object('value', fen)
 	WHERE kind = 'value_after_closing' AND account = a.account AND state = 'open';
 
-	IF fen = 0 THEN
-		PERFORM trib.close_exception(noted, NULL, 0) WHERE noted IS NOT NULL;
-	ELSIF noted IS NULL THEN
+	IF NOT FOUND AND fen <> 0 THEN
 		INSERT INTO trib.exception (kind, store, account, evidence)
 		VALUES (
 			'value_after_closing', a.home_store, a.account,
 			jsonb_build_object('card_no_masked', a.card_no_masked, 'value', fen)
 		);
-	ELSE
-		UPDATE trib.exception SET evidence = evidence || jsonb_build_object('value', fen) WHERE id = noted;
 	END IF;
 END
 $$;

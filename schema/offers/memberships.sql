@@ -232,7 +232,8 @@ END
 $$;
 
 -- Keeps one exception of this kind open for a membership's sale, or none if `txn`, its refund, is null. Its evidence
--- has `fen` under the name `figure`. If users have closed an exception, only a larger amount opens another one.
+-- has `fen` under the name `figure`. A larger amount opens another exception, so that no decision about the smaller one
+-- can close it. If users have closed an exception, nothing else opens another one.
 CREATE OR REPLACE FUNCTION trib.report_membership_refund(
 	its_kind text, sale trib.membership, txn text, by_store integer, holder uuid, refunded bigint, figure text,
 	fen bigint
@@ -242,14 +243,14 @@ DECLARE
 	sale_txn text := concat_ws('-', trib.party_name(sale.store), sale.incarnation, sale.seq);
 	figures jsonb := jsonb_build_object('refunded', refunded, figure, fen);
 BEGIN
-	UPDATE trib.exception
-	SET evidence = evidence || figures
-	WHERE kind = its_kind AND closed_at IS NULL AND evidence->>'txn' = txn AND NOT evidence @> figures;
-
 	PERFORM trib.close_exception(id, NULL, 0)
 	FROM trib.exception
 	WHERE kind = its_kind AND closed_at IS NULL AND evidence->>'sale' = sale_txn
-		AND evidence->>'txn' IS DISTINCT FROM txn;
+		AND (evidence->>'txn' IS DISTINCT FROM txn OR (evidence->>figure)::bigint < fen);
+
+	UPDATE trib.exception
+	SET evidence = evidence || figures
+	WHERE kind = its_kind AND closed_at IS NULL AND evidence->>'txn' = txn AND NOT evidence @> figures;
 
 	INSERT INTO trib.exception (kind, store, account, evidence)
 	SELECT its_kind, by_store, holder, jsonb_build_object('txn', txn, 'sale', sale_txn) || figures

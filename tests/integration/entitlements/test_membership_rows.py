@@ -76,11 +76,27 @@ class Unearned(RowsCase):
 
                 self.assertEqual(self.underpaid(), due)
 
-    def test_en32_an_exception_that_users_have_closed_opens_again_for_a_larger_amount(self):
+    def propose_to_close_a_debt_of_100(self):
         self.cancel_for_savings(0, 2500, 2400)
         self.underpaid()
-        self.insert("trib.proposal", kind="exception", subject="1", action="close", terms={}, reason="paid in cash",
-                    proposed_by="lin")
+        (exception,), = self.rows("SELECT id::text FROM trib.exception")
+        self.insert("trib.proposal", kind="exception", subject=exception, action="close", terms={},
+                    reason="paid in cash", proposed_by="lin")
+
+    def test_en32_a_proposal_does_not_close_a_debt_that_has_grown_since(self):
+        for booked, state, still_open in ((2401, "waiting", []), (2399, "expired", [(101,)])):
+            with self.case(booked):
+                self.propose_to_close_a_debt_of_100()
+                self.rows("UPDATE trib.membership_saving SET amount = {}", booked)
+                self.underpaid()
+                self.assert_row("trib.proposal", state=state)
+
+                self.rows("SELECT trib.close_exception(subject::bigint, id, 0) FROM trib.proposal")
+
+                self.assertEqual(self.underpaid(), still_open)
+
+    def test_en32_an_exception_that_users_have_closed_opens_again_for_a_larger_amount(self):
+        self.propose_to_close_a_debt_of_100()
         self.rows("SELECT trib.close_exception(e.id, p.id, 0) FROM trib.exception e, trib.proposal p")
 
         same = self.underpaid()

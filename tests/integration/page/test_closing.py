@@ -234,8 +234,13 @@ class Closing(RenewalCase):
             self.assertEqual(self.approve(self.propose(member, 2000))["amount"], 2000)
             self.order(member, "top-ups", B, paid=700, tender="cash")
         wait_until(lambda: self.late_values(member) == [700])
+        (first,), = self.chain.sql(f"SELECT id FROM trib.exception WHERE account = '{as_uuid(member['account'])}'"
+                                   " AND kind = 'value_after_closing'")
+        self.approvers.run("lin", "exception", "propose", first, "close", *WHY)
         self.order(member, "refunds", of={"txn": sale["txn"]})
         wait_until(lambda: self.late_values(member) == [1700] and "amount" in self.at_hq(member, "/closing"))
+        self.assertEqual(self.chain.sql(f"SELECT state FROM trib.proposal WHERE subject = '{first}'"
+                                        " AND kind = 'exception'"), [["expired"]])  # it was about 700
         self.assertEqual(self.at_hq(member, "/member/forget", reason="a test")["error"]["code"], "value_without_card")
 
         with self.costing({A: 1000, B: 700, "HQ": -1700}):
