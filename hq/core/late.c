@@ -2,6 +2,7 @@
 
 #include "common/core/ledger/draft.h"
 #include "hq/core/ingest.h"
+#include "hq/core/write_off.h"
 
 static int64_t lacking(int64_t held, int64_t change)
 {
@@ -153,8 +154,8 @@ Trib__V1__Entry *late_judge(const Trib__V1__Entry *e, const struct late_facts *f
 		/* A top-up that was refunded twice lacks its value, and that is the loss. */
 		b->has_refunded_twice = entry_refund(e) != NULL;
 		b->refunded_twice = b->has_refunded_twice ? c.amount : 0;
-		b->revenue_of = entry_revenue_store(e);
-		b->has_revenue_of = b->revenue_of != e->node;
+		if (write_off_sale(e, a, &b->sale) < 0)
+			return NULL;
 	}
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];

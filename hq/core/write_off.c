@@ -31,6 +31,31 @@ static int64_t lack_of(const struct write_off_lot *l, int part, int64_t change)
 	return change > room ? room - change : 0;
 }
 
+int write_off_sale(const Trib__V1__Entry *e, struct arena *a, Trib__V1__SaleStands **ret)
+{
+	const Trib__V1__Refund *b = entry_refund(e);
+	int64_t sign = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1;
+	Trib__V1__SaleStands *s;
+
+	*ret = NULL;
+	if (b == NULL)
+		return 0;
+	s = arena_alloc(a, sizeof(*s));
+	if (s == NULL)
+		return ERR_FULL;
+	trib__v1__sale_stands__init(s);
+	s->store = entry_revenue_store(e);
+	s->off = sign * b->paid_by_points;
+	for (size_t i = 0; i < b->n_discounts; i++) {
+		s->off += sign * b->discounts[i]->amount;
+		s->by_hq += sign * b->discounts[i]->by_hq;
+	}
+	s->has_off = s->off != 0;
+	s->has_by_hq = s->by_hq != 0;
+	*ret = s;
+	return 0;
+}
+
 int write_off_decide(const Trib__V1__Entry *e, const struct write_off_books *books, struct arena *a,
 		     Trib__V1__WriteOff *ret)
 {
@@ -65,8 +90,7 @@ int write_off_decide(const Trib__V1__Entry *e, const struct write_off_books *boo
 		ret->has_refunded = 1;
 		/* What is paid out for a top-up comes from its lot, so `lacks` has it already. */
 		ret->refunded = c.kind == TRIB__V1__ENTRY__BODY_SALE ? c.amount : 0;
-		ret->revenue_of = entry_revenue_store(e);
-		ret->has_revenue_of = ret->revenue_of != e->node;
+		return write_off_sale(e, a, &ret->sale);
 	}
 	return 0;
 }

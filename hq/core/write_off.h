@@ -28,6 +28,11 @@ struct write_off_books {
 	bool is_receipt_refused; /* the receipt that the entry names cannot bear it */
 };
 
+/* Make *ret what e takes from a sale beside its amount, or NULL unless e is or undoes the refund of a sale.
+ * fold_entry() must have accepted e. *ret lies in the arena. ERR_FULL. */
+int MUST_CHECK write_off_sale(const Trib__V1__Entry *e, struct arena *a,
+			      Trib__V1__SaleStands **ret);
+
 /* Fill in *ret what e lacks; fold_entry() must have accepted e. ERR_FULL. */
 int MUST_CHECK write_off_decide(const Trib__V1__Entry *e, const struct write_off_books *books,
 				struct arena *a, Trib__V1__WriteOff *ret);

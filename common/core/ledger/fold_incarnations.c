@@ -95,11 +95,10 @@ static int fold_missing(struct folding *f, const Trib__V1__SliceEffect *x, int32
 static int fold_booked_late(struct folding *f)
 {
 	const Trib__V1__BookedLate *b = f->e->booked_late;
-	int64_t twice = b->refunded_twice;
 	int r = 0;
 
 	if ((f->value_out + f->points_out != 0 && b->missing != TRIB__V1__MISSING__MISSING_LOST) ||
-	    f->e->points_owed < 0 || !money_is_amount(twice, -AMOUNT_MAX))
+	    f->e->points_owed < 0)
 		return fold_refuse(f, "what a late entry lacked is out of bounds");
 	for (size_t i = 0; i < f->e->n_effects && r == 0; i++) {
 		if (b->missing != TRIB__V1__MISSING__MISSING_RETURNED)
@@ -107,8 +106,7 @@ static int fold_booked_late(struct folding *f)
 					 b->missing == TRIB__V1__MISSING__MISSING_LOST);
 	}
 	return r < 0 ? r :
-		       transfer(f, LEDGER_UNIT_MONEY, LEDGER_CHAIN_LOSS, b->node, LEDGER_REVENUE,
-				b->has_revenue_of ? b->revenue_of : b->node, twice);
+		       fold_sale_stands(f, b->sale, b->refunded_twice, LEDGER_CHAIN_LOSS, b->node);
 }
 
 static const char *booked_late_fault(const Trib__V1__Entry *e)

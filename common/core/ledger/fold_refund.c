@@ -300,12 +300,28 @@ static int fold_credited(struct folding *f, const Trib__V1__Refund *b, int64_t *
 	return r < 0 ? r : fold_total(f, kind, TENDER_KIND_STORED_VALUE, LEDGER_UNIT_MONEY, sum);
 }
 
-/* Take back the revenue at its list price, and the cost of what was taken off it. */
+/* Debit `fen`, or credit its opposite if it is below 0. */
+static int debit_signed(struct folding *f, enum ledger_account account, int32_t party1,
+			int32_t party2, int64_t fen)
+{
+	return fen < 0 ? fold_credit(f, account, LEDGER_UNIT_MONEY, party1, party2, -fen) :
+			 fold_debit(f, account, LEDGER_UNIT_MONEY, party1, party2, fen);
+}
+
+/* Post a store's revenue at the list price, and the cost of what was taken off it. Amounts below 0 take it back. */
+static int post_revenue(struct folding *f, int32_t store, int64_t paid, int64_t off, int64_t by_hq)
+{
+	int32_t seller = other_seller(f, store);
+	int r = debit_signed(f, LEDGER_PROMOTION_COST, 0, seller, by_hq);
+
+	if (r == 0)
+		r = debit_signed(f, LEDGER_PROMOTION_COST, store, seller, off - by_hq);
+	return r < 0 ? r : debit_signed(f, LEDGER_REVENUE, store, 0, -paid - off);
+}
+
 static int fold_revenue(struct folding *f, const Trib__V1__Refund *b)
 {
 	int64_t off = b->paid_by_points, by_hq = 0;
-	int32_t store = entry_revenue_store(f->e), seller = other_seller(f, store);
-	int r;
 
 	for (size_t i = 0; i < b->n_discounts; i++) {
 		const Trib__V1__DiscountBack *d = b->discounts[i];
@@ -316,12 +332,22 @@ static int fold_revenue(struct folding *f, const Trib__V1__Refund *b)
 		off += d->amount;
 		by_hq += d->by_hq;
 	}
-	r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, 0, seller, by_hq);
-	if (r == 0)
-		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, seller,
-				off - by_hq);
-	return r < 0 ? r :
-		       fold_debit(f, LEDGER_REVENUE, LEDGER_UNIT_MONEY, store, 0, b->amount + off);
+	return post_revenue(f, entry_revenue_store(f->e), -b->amount, -off, -by_hq);
+}
+
+int fold_sale_stands(struct folding *f, const Trib__V1__SaleStands *s, int64_t refunded,
+		     enum ledger_account bearer, int32_t node)
+{
+	int r;
+
+	if (s == NULL)
+		return refunded == 0 ? 0 :
+				       fold_refuse(f, "a refund that does not count names no sale");
+	if (!money_is_amount(refunded, -AMOUNT_MAX) || !money_is_amount(s->off, -AMOUNT_MAX) ||
+	    !money_is_amount(s->by_hq, -AMOUNT_MAX))
+		return fold_refuse(f, "a refund that does not count is out of bounds");
+	r = debit_signed(f, bearer, node, 0, refunded);
+	return r < 0 ? r : post_revenue(f, s->store, refunded, s->off, s->by_hq);
 }
 
 static int fold(struct folding *f)

@@ -57,6 +57,11 @@ int MUST_CHECK fold_taken(struct folding *f, size_t first, int64_t *ret_bonus);
 int MUST_CHECK fold_slices_back(struct folding *f, int32_t seller, int64_t *ret_principal,
 				int64_t *ret_bonus);
 
+/* Give a sale back what a refund of `refunded` fen that counts on no receipt has taken. The account `bearer` of `node`
+ * bears that amount. `s` is NULL if there is no such refund. */
+int MUST_CHECK fold_sale_stands(struct folding *f, const Trib__V1__SaleStands *s, int64_t refunded,
+				enum ledger_account bearer, int32_t node);
+
 /* Count the entry in a day total and add `amount`; 0 bonus or points are not counted. ERR_FULL. */
 int MUST_CHECK fold_total(struct folding *f, enum total_kind kind, enum tender_kind tender,
 			  enum ledger_unit unit, int64_t amount);

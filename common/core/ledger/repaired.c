@@ -53,10 +53,7 @@ static int fold(struct folding *f)
 	if (w == NULL || w->is_move)
 		return 0;
 	bearer.account = (enum ledger_account)w->ledger_account;
-	r = transfer(f, bearer,
-		     (struct side){ LEDGER_REVENUE,
-				    w->has_revenue_of ? w->revenue_of : bearer.party },
-		     LEDGER_UNIT_MONEY, w->refunded);
+	r = fold_sale_stands(f, w->sale, w->refunded, bearer.account, bearer.party);
 	for (size_t i = 0; i < w->n_lacks && r == 0; i++)
 		r = fold_lack(f, bearer, w->lacks[i]);
 	return r;

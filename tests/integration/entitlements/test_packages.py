@@ -649,11 +649,14 @@ class FalseServices(WantsCase):
             ("cut", 100, {"is_service": True}), ("wash", 20, {"is_option": True}),
             ("cake", 350, {}), ("candle", 30, {"is_option": True}))]
         invented = {"returned": m.Returned(qty_milli=[1000, 0, 0, 0], amounts=[10, 0, 0, 0]),
-                    "discounts": [m.DiscountBack(rule="x", amount=1, by_hq=1)]}
+                    "discounts": [m.DiscountBack(rule="x", amount=3, by_hq=1)]}
 
-        def revenue():
-            return int(self.chain.sql("SELECT sum(credit - debit) FROM book.trial_balance"
-                                      " WHERE ledger_account = 'revenue(0101)'")[0][0])
+        def of_seller():
+            """Its revenue, and what the others owe it."""
+            return [int(fen) for fen in self.chain.sql(
+                "SELECT (SELECT sum(credit - debit) FROM book.trial_balance WHERE ledger_account = 'revenue(0101)'),"
+                " coalesce(sum(CASE '0101' WHEN creditor THEN net WHEN debtor THEN -net END), 0)"
+                " FROM book.settlement")[0]]
 
         def refund(amount, **more):
             return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=paid - amount,
@@ -669,14 +672,13 @@ class FalseServices(WantsCase):
             if at_home:
                 self.a.write(card, refund=refund(at_home, for_services=at_home))
             self.fetch_receipt(store, card, sale, at_home)
-            before = revenue()
+            expected = [fen - lost for fen in of_seller()]
 
             for amount in amounts:
                 store.write(card, refund=refund(amount, of_node=self.a.node, is_service=True, **more))
                 store.sync()
             exception, = self.quarantined_refunds(store)
 
-            self.assertEqual(before - revenue(), lost, card)
-            if more is not invented:  # that one would be discarded
-                self.approvers.decide(exception, "write_off", "--to", "receivable")
-                self.assertEqual(before - revenue(), lost, card)
+            self.assertEqual(of_seller(), expected, card)
+            self.approvers.decide(exception, "write_off", "--to", "receivable")
+            self.assertEqual(of_seller(), expected, card)

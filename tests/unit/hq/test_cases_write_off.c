@@ -1,6 +1,7 @@
 /* Worked money examples for write_off.h: the part of a quarantined entry that the books cannot apply. */
 #include "common/core/ids.h"
 #include "common/core/ledger/account.h"
+#include "hq/core/late.h"
 #include "hq/core/write_off.h"
 #include "tests/unit/hq/case_table.h"
 
@@ -155,12 +156,13 @@ static const struct receipt_case {
 	const char *name;
 	bool is_refused, is_top_up, is_service;
 	int64_t amount;
-	int32_t revenue_of; /* 0: absent */
+	int32_t seller; /* 0: none */
 } receipts[] = {
 	{ "refund_within_its_receipt_costs_nothing", .is_refused = false },
-	{ "refund_beyond_its_receipt_is_written_off", .is_refused = true, .amount = 700 },
+	{ "refund_beyond_its_receipt_is_written_off", .is_refused = true, .amount = 700,
+	  .seller = STORE },
 	{ "refund_of_a_service_names_the_seller", .is_refused = true, .is_service = true,
-	  .amount = 700, .revenue_of = STORE + 1 },
+	  .amount = 700, .seller = STORE + 1 },
 	{ "refund_of_a_top_up_costs_only_what_its_lot_lacks", .is_refused = true,
 	  .is_top_up = true },
 };
@@ -183,7 +185,75 @@ static void check_receipt(void **state)
 
 	assert_int_equal(w.has_refunded, c->is_refused);
 	assert_int_equal(write_off_amount(&w), c->amount);
-	assert_int_equal(w.has_revenue_of ? w.revenue_of : 0, c->revenue_of);
+	assert_int_equal(w.sale != NULL ? w.sale->store : 0, c->seller);
+}
+
+/* The entry refunds 700 of another store's service, with a discount of 300, of which HQ bears 100, and 50 that points
+ * had paid. It counts on no receipt. */
+static const struct standing_case {
+	const char *name;
+	bool is_late, is_undone;
+} standing[] = {
+	{ "written_off_refund_leaves_the_sale_its_discounts", .is_late = false },
+	{ "written_off_reversal_gives_the_sale_no_discounts", .is_undone = true },
+	{ "second_refund_of_a_lost_host_leaves_the_sale_its_discounts", .is_late = true },
+	{ "reversal_of_a_second_refund_gives_the_sale_no_discounts", true, true },
+};
+
+static int64_t debits(const struct fold *f, enum ledger_account account, int32_t party)
+{
+	int64_t sum = 0;
+
+	for (const struct posting *p = f->postings; p < f->postings + f->n_postings; p++) {
+		if (p->account == (int16_t)account && p->party1 == party)
+			sum += p->debit - p->credit;
+	}
+	return sum;
+}
+
+static void check_standing(void **state)
+{
+	static const struct late_facts facts = { .receipt = { .is_found = true, .holder = 1 } };
+	static uint8_t memory[4096];
+	static struct fold f;
+	const struct standing_case *c = *state;
+	int64_t sign = c->is_undone ? -1 : 1;
+	Trib__V1__DiscountBack discount = { .amount = 300, .by_hq = 100 }, *list[] = { &discount };
+	Trib__V1__Refund b = { .has_of_node = 1,
+			       .of_node = STORE + 1,
+			       .is_service = 1,
+			       .amount = 700,
+			       .paid_by_points = 50,
+			       .n_discounts = 1,
+			       .discounts = list };
+	Trib__V1__Reversal undo = { .what_case = TRIB__V1__REVERSAL__WHAT_REFUND, .refund = &b };
+	Trib__V1__Entry e = { .body_case = TRIB__V1__ENTRY__BODY_REFUND, .refund = &b }, *own;
+	Trib__V1__WriteOff w;
+	Trib__V1__Repaired repaired = { .node = STORE, .write_off = &w };
+	const char *why;
+	struct arena a;
+
+	if (c->is_undone) {
+		e.body_case = TRIB__V1__ENTRY__BODY_REVERSAL;
+		e.reversal = &undo;
+	}
+	w = decide(&e, (struct write_off_books){ .is_receipt_refused = true });
+	w.ledger_account = LEDGER_CHAIN_LOSS;
+	arena_init(&a, memory, sizeof(memory));
+	own = late_judge(&e, &facts, &a);
+	own->incarnation = 1;
+	own->seq = 1;
+	if (!c->is_late) {
+		own->body_case = TRIB__V1__ENTRY__BODY_REPAIRED;
+		own->repaired = &repaired;
+	}
+
+	assert_int_equal(fold_entry(own, &f, &why), 0);
+
+	assert_int_equal(debits(&f, LEDGER_CHAIN_LOSS, STORE), sign * 700);
+	assert_int_equal(debits(&f, LEDGER_REVENUE, STORE + 1), sign * -1050);
+	assert_int_equal(debits(&f, LEDGER_PROMOTION_COST, STORE + 1), sign * 250);
+	assert_int_equal(debits(&f, LEDGER_PROMOTION_COST, 0), sign * 100);
 }
 
 static void refund_that_overfills_its_lot_costs_only_what_the_member_gets(void **state)
@@ -201,6 +271,7 @@ int main(void)
 	ADD_TABLE(effects, check_effect);
 	ADD_TABLE(owed, check_owed);
 	ADD_TABLE(receipts, check_receipt);
+	ADD_TABLE(standing, check_standing);
 	ADD_TEST(refund_that_overfills_its_lot_costs_only_what_the_member_gets);
 	return case_table_run(NULL, NULL);
 }
