@@ -399,6 +399,7 @@ class Page(PageCase):
 
         self.assertEqual((self.sales(card), self.drafts()), ([[("stored_value", 2000)]], []))
 
+    @pytest.mark.slow
     def test_the_staff_log_has_the_orders_that_are_cleared_after_payment(self):
         page, query = self.page, "SELECT split_part(detail, ' ', 1) FROM trib.staff_event WHERE kind = 'order_cleared'"
         query += f" AND staff = '2' AND at > '{self.chain.sql('SELECT now()')[0][0]}' ORDER BY at"

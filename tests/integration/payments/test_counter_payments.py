@@ -240,6 +240,7 @@ class CounterPayments(PageCase):
         page.press(" ")
         page.click("Sell")
 
+    @pytest.mark.slow
     def test_the_payments_number_opens_a_receipt_that_shows_a_refused_refund(self):
         page = self.page
         page.scan(POT)
