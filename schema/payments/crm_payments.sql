@@ -214,13 +214,15 @@ BEGIN
 		-- An earlier request has arrived late, and its order stands. Its repeat gets that answer.
 		SELECT 'paid', 'credit', retry_at INTO p.state, p.step, p.due_at;
 	WHEN 'refund done' THEN
-		SELECT value::bigint, NULL INTO p.paid_out, p.reason;
+		SELECT value::bigint, CASE p.reason WHEN 'order_conflict' THEN 'other_cause' END
+		INTO p.paid_out, p.reason;
 		p.state := CASE WHEN p.paid_out = 0 THEN 'refunded' ELSE 'refunding' END;
 		p.step := CASE WHEN p.paid_out > 0 THEN 'pay_out' END;
 	WHEN 'refund refused' THEN
 		IF value = 'order_conflict' THEN
-			-- A restore has lost a refund with another cause.
-			-- Its value has left the card, so it must be paid out.
+			-- A restore has lost a refund with another cause, or a thief has made one. Its value has left
+			-- the card, so it must be paid out. That may be less than support has promised.
+			PERFORM crm.open_refund_ticket(p, at) WHERE p.cause = 'merchant';
 			p.cause := CASE p.cause
 				WHEN 'merchant' THEN 'customer' WHEN 'customer' THEN 'unused' ELSE 'merchant'
 			END;

@@ -331,6 +331,31 @@ class Memberships(PaymentCase):
         self.call("POST", f"/v1/transactions/{txn}/refund", {"amount": PRICE - credit, "reason": "a test"})
         wait_until(lambda: self.principal(member) == PRICE)
 
+    def test_cr27_a_refund_that_a_thief_has_made_for_less_opens_a_ticket(self):
+        member, visitor = self.visit()
+        number = self.bought(visitor)
+        self.age(member, -10)
+        self.lane("/v1/refunds", order_no=f"RF{number[2:]}", of={"store": "ONLINE", "order_no": number},
+                  cause="customer")
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="refunded", reason="other_cause")
+        self.assertIn(self.refunded(number), range(1, PRICE // 2))
+        self.assertEqual(self.chain.sql(f"SELECT state FROM crm.ticket WHERE payment = '{number}'"), [["open"]])
+
+    def test_cr27_the_bill_shows_a_refund_that_a_thief_has_made_under_another_number(self):
+        member, number, credit = self.cancelled()
+        self.lane("/v1/refunds", order_no="STOLEN", of={"store": "ONLINE", "order_no": number}, cause="merchant")
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="refunded", paid_out=credit)
+        self.match_bill("wechat", number)
+        self.assertEqual(self.chain.sql("SELECT result, booked FROM trib.bill_findings(current_date - 2,"
+                                        " current_date + 2) WHERE order_no = 'STOLEN'"),
+                         [["booked_not_paid", str(credit - PRICE)]])
+
     def test_cr27_the_lane_cannot_cancel_a_refund_that_the_gateway_has_paid(self):
         member, visitor = self.visit()
         number = self.credited(visitor, "10")
