@@ -37,6 +37,8 @@ const struct book_sql book_sqls[] = {
 	{ "redated", "SELECT trib.note_redated($1, $2, $3)", book_fill_redated },
 	{ "runs", "SELECT trib.note_runs($1, $2, $3, $4, $5, $6)", book_fill_runs },
 	{ "undone", undone_sql, book_fill_undone },
+	{ "uncounted", "INSERT INTO trib.uncounted_refund VALUES ($1::int8, $2::int8, $3::int8)",
+	  book_fill_uncounted },
 	{ "tier", tier_sql, book_fill_tiers },
 	/* These need the posting days of `runs`. */
 	{ "membership", membership_sql, book_fill_memberships },

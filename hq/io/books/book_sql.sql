@@ -504,7 +504,7 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 -- `principal` for discounts and points.
 WITH d AS (
 	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
-		min(way_fen) AS min_fen, max(way_fen) AS max_fen, max(way_p) AS max_p
+		max(way_fen) AS max_fen, max(way_p) AS max_p
 	FROM (
 		SELECT *, sum(fen) OVER w AS way_fen, sum(p) OVER w AS way_p
 		FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[], @lots::int8[], @amounts::int8[],
@@ -526,13 +526,12 @@ END)
 FROM (
 	-- The sales are grouped by their row of trib.journal, so that each row's bytes are read once.
 	SELECT store, incarnation_no, (SELECT first_seq FROM trib.entry_at(store, incarnation_no, seq)),
-		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps,
-		array_agg(min_fen) AS mins
+		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps
 	FROM d
 	GROUP BY 1, 2, 3
 ) r,
 	trib.bytes_of_row(r.store, r.incarnation_no, r.first_seq) j(bytes),
-	unnest(r.seqs, r.lots, r.fens, r.ps, r.mins) AS d(seq, lot, max_fen, max_p, min_fen)
+	unnest(r.seqs, r.lots, r.fens, r.ps) AS d(seq, lot, max_fen, max_p)
 	LEFT JOIN LATERAL (
 		SELECT fen, principal
 		FROM trib.put_back b
@@ -548,8 +547,6 @@ FROM (
 		SELECT * FROM trib.services_of(sale) WHERE d.lot = 0
 	) t
 WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
-	-- A refund that was written off has not counted, so its reversal must not make room.
-	OR d.lot = 0 AND @holder::int8 = 0 AND coalesce(b.fen, 0) + d.min_fen < 0
 
 -- name: received_by(stores, incarnations, seqs, receivers)
 -- Fails if a store pays back a receipt of its own from another store's merchant account, unless that receipt is store
@@ -563,9 +560,9 @@ WHERE NOT EXISTS (
 	WHERE CASE j.kind WHEN trib.kind_no('refund') THEN trib.int_of(trib.field_of(j.bytes, 37), 3) END = d.receiver
 )
 
--- name: undone(stores, incarnations, seqs, accounts, kinds, reversal_fields, reversals, expected)
--- B20: a reversal carries the body of the entry that it undoes, and undoes that entry only once. Field 51 of an entry
--- is its reversal.
+-- name: undone(stores, incarnations, seqs, accounts, kinds, reversal_fields, reversals, expected, is_counted)
+-- B20: a reversal carries the body of the entry that it undoes, and undoes that entry only once. If that is a refund
+-- that counts on no receipt, the reversal must not count either. Field 51 of an entry is its reversal.
 WITH i AS (
 	INSERT INTO trib.undone
 	SELECT d.store, d.incarnation, d.seq
@@ -573,6 +570,12 @@ WITH i AS (
 		@reversal_fields::int4[], @reversals::bytea[]) AS d(store, incarnation, seq, account, kind, what, bytes)
 	JOIN LATERAL trib.entry_at(d.store, d.incarnation, d.seq) j ON trib.are_kin(j.account, d.account)
 		AND trib.field_of(j.bytes, d.kind) = trib.field_of(trib.field_of(d.bytes, 51), d.what)
+	WHERE @is_counted::int8 = 0 OR NOT EXISTS (
+		SELECT
+		FROM trib.uncounted_refund u
+		WHERE (u.store, u.incarnation, u.seq) = (d.store, d.incarnation, d.seq)
+		OFFSET 0
+	)
 	ON CONFLICT DO NOTHING
 	RETURNING 1
 )

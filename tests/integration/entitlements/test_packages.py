@@ -618,29 +618,37 @@ class FalseServices(WantsCase):
         store.next_message("receipt_grant", lambda body: body.receipt.seq == sale)
         store.apply()
 
-    def quarantined_refunds(self, store):
-        return [row[0] for row in self.chain.sql(
-            "SELECT id FROM trib.exception e WHERE e::text LIKE '%it refunds goods%' AND state = 'open'"
-            f" AND store = {store.node}")]
-
-    def test_b43_the_reversal_of_a_refund_that_was_written_off_makes_no_room(self):
+    def test_b20_the_reversal_of_a_refund_that_was_written_off_does_not_count(self):
         m, store = entries(), self.b
-        self.a.header = store.header = {"rules_version": self.version}
-        self.a.open("7312")
-        sale = self.a.sale("7312", 500)
-        self.fetch_receipt(store, "7312", sale, 0)
-        of_goods = {"of_node": self.a.node, "of_incarnation": 1, "of_seq": sale, "amount": 400, "rest": 100,
-                    "paid_out": [m.Tender(type="cash", amount=400)]}
-        false = m.Refund(**of_goods, for_services=400)
+        store.header = {"rules_version": self.version}
+        store.open("7312")
+        sale = store.sale("7312", 500)
+
+        def refund(amount, **more):
+            return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
+                            paid_out=[m.Tender(type="cash", amount=amount)], **more)
+
+        def write_off():
+            """Returns what HQ then owes the store."""
+            store.sync()
+            exception, = self.approvers.open()
+            self.approvers.decide(exception, "write_off", "--to", "receivable")
+            return self.owed_to("0102")
+
+        store.write("7312", refund=refund(500))
+        false = refund(1, returned=m.Returned(qty_milli=[1000], amounts=[1]),
+                       discounts=[m.DiscountBack(rule="x", amount=90000, by_hq=90000)])
         written_off = store.write("7312", refund=false)
-        store.sync()
-        self.approvers.decide(*self.quarantined_refunds(store), "write_off", "--to", "receivable")
+        before = write_off()
 
-        store.write("7312", refund=m.Refund(**of_goods))
         store.undo("7312", written_off, false)
-        store.sync()
 
-        self.assertEqual(len(self.quarantined_refunds(store)), 1)
+        self.assertEqual((before, write_off()), (0, 0))
+
+    def owed_to(self, code):
+        return int(self.chain.sql(
+            f"SELECT coalesce(sum(CASE '{code}' WHEN creditor THEN net WHEN debtor THEN -net END), 0)"
+            " FROM book.settlement")[0][0])
 
     def test_b43_refunded_goods_cost_the_seller_nothing_if_a_host_calls_them_a_service(self):
         m, store = entries(), self.c
@@ -653,10 +661,9 @@ class FalseServices(WantsCase):
 
         def of_seller():
             """Its revenue, and what the others owe it."""
-            return [int(fen) for fen in self.chain.sql(
-                "SELECT (SELECT sum(credit - debit) FROM book.trial_balance WHERE ledger_account = 'revenue(0101)'),"
-                " coalesce(sum(CASE '0101' WHEN creditor THEN net WHEN debtor THEN -net END), 0)"
-                " FROM book.settlement")[0]]
+            (revenue,), = self.chain.sql("SELECT sum(credit - debit) FROM book.trial_balance"
+                                         " WHERE ledger_account = 'revenue(0101)'")
+            return [int(revenue), self.owed_to("0101")]
 
         def refund(amount, **more):
             return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=paid - amount,
@@ -677,7 +684,8 @@ class FalseServices(WantsCase):
             for amount in amounts:
                 store.write(card, refund=refund(amount, of_node=self.a.node, is_service=True, **more))
                 store.sync()
-            exception, = self.quarantined_refunds(store)
+            (exception,), = self.chain.sql(
+                "SELECT id FROM trib.exception e WHERE e::text LIKE '%it refunds goods%' AND state = 'open'")
 
             self.assertEqual(of_seller(), expected, card)
             self.approvers.decide(exception, "write_off", "--to", "receivable")
