@@ -8,20 +8,22 @@
 #include "hq/core/ingest.h"
 #include "hq/io/db/pg_array.h"
 
+/* Which result of a statement shows that it has made facts due. */
+enum book_facts {
+	BOOK_FACTS_NEVER,
+	BOOK_FACTS_ALWAYS,
+	BOOK_FACTS_IF_ROWS, /* it has added or returned a row */
+	BOOK_FACTS_IF_SEVERAL_ROWS,
+};
+
 struct book_sql {
 	const char *name;
 	const char *sql;
 	/* Fill the parameters; false when the group has nothing for this statement. */
 	bool (*fill)(const struct ingest_group *g, struct pg_params *p);
+	enum book_facts facts;
 };
 extern const struct book_sql book_sqls[];
 extern const size_t book_n_sqls;
-extern const size_t book_facts_sql; /* index in book_sqls; if it adds rows, facts are due */
-extern const size_t book_membership_sql, book_savings_sql; /* the same */
-extern const size_t book_transit_sql; /* index in book_sqls; if it runs, facts are due */
-extern const size_t book_issue_sql; /* index in book_sqls; with several rows, facts are due */
-
-/* The statements from book_facts_sql to this index all make facts due if they add rows. */
-extern const size_t book_cards_sql;
 
 #endif

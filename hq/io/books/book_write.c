@@ -289,14 +289,24 @@ void book_start_pipeline(struct book *b)
 	book_flush(b);
 }
 
-/* The index in book_sqls of the n-th statement that the group runs. */
-static size_t sql_of_result(const struct book *b, size_t n)
+/* Whether r, the result of the n-th statement that the group runs, shows that facts are due. */
+static bool makes_facts_due(const struct book *b, size_t n, const PGresult *r)
 {
 	for (size_t i = 0; i < book_n_sqls; i++) {
-		if (b->runs[i] && n-- == 0)
-			return i;
+		if (!b->runs[i] || n-- > 0)
+			continue;
+		switch (book_sqls[i].facts) {
+		case BOOK_FACTS_NEVER:
+			return false;
+		case BOOK_FACTS_ALWAYS:
+			return true;
+		case BOOK_FACTS_IF_ROWS:
+			return atoi(PQcmdTuples((PGresult *)(uintptr_t)r)) > 0;
+		case BOOK_FACTS_IF_SEVERAL_ROWS:
+			return PQntuples(r) > 1;
+		}
 	}
-	return book_n_sqls;
+	return false;
 }
 
 static void check_rows(struct book *b, const PGresult *r)
@@ -307,13 +317,7 @@ static void check_rows(struct book *b, const PGresult *r)
 	if (b->is_single && i-- == 0)
 		return; /* the journal's row */
 	if (b->work == WORK_GROUP) {
-		size_t sql = sql_of_result(b, i);
-
-		if (sql == book_transit_sql || (sql == book_issue_sql && PQntuples(r) > 1) ||
-		    (((sql >= book_facts_sql && sql <= book_cards_sql) ||
-		      sql == book_membership_sql || sql == book_savings_sql) &&
-		     atoi(PQcmdTuples((PGresult *)(uintptr_t)r)) > 0))
-			b->are_facts_due = true;
+		b->are_facts_due |= makes_facts_due(b, i, r);
 		return;
 	}
 	if ((b->preparing >> i & 1) != 0)
