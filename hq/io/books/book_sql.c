@@ -39,7 +39,6 @@ const struct book_sql book_sqls[] = {
 	{ "returned", "SELECT trib.count_back($1, $2, $3, $4)", .fill = book_fill_returned },
 	{ "redated", "SELECT trib.note_redated($1, $2, $3)", .fill = book_fill_redated },
 	{ "runs", "SELECT trib.note_runs($1, $2, $3, $4, $5, $6)", .fill = book_fill_runs },
-	{ "undone", undone_sql, .fill = book_fill_undone },
 	{ "uncounted", "INSERT INTO trib.uncounted_refund VALUES ($1::int8, $2::int8, $3::int8)",
 	  .fill = book_fill_uncounted },
 	{ "tier", tier_sql, .fill = book_fill_tiers },
@@ -52,6 +51,8 @@ const struct book_sql book_sqls[] = {
 	{ "typed", typed_sql, .fill = book_fill_typed },
 	{ "posting", posting_sql, .fill = book_fill_postings },
 	{ "quarantine", quarantine_sql, .fill = book_fill_quarantine },
+	/* This must see the group's own entries in quarantine. */
+	{ "undone", undone_sql, .fill = book_fill_undone },
 	{ "late", late_sql, .fill = book_fill_late },
 	{ "lacked", lacked_sql, .fill = book_fill_lacked },
 	{ "receipt_left", "SELECT trib.note_refund($1, $2, $3, $4, $5, $6, $7::int8 = 1)",

@@ -561,8 +561,8 @@ WHERE NOT EXISTS (
 )
 
 -- name: undone(stores, incarnations, seqs, accounts, kinds, reversal_fields, reversals, expected, is_counted)
--- B20: a reversal carries the body of the entry that it undoes, and undoes that entry only once. If that is a refund
--- that counts on no receipt, the reversal must not count either. Field 51 of an entry is its reversal.
+-- B20: a reversal carries the body of a booked entry, and undoes that entry only once. If that is a refund that counts
+-- on no receipt, the reversal must not count either. Field 51 of an entry is its reversal.
 WITH i AS (
 	INSERT INTO trib.undone
 	SELECT d.store, d.incarnation, d.seq
@@ -570,12 +570,12 @@ WITH i AS (
 		@reversal_fields::int4[], @reversals::bytea[]) AS d(store, incarnation, seq, account, kind, what, bytes)
 	JOIN LATERAL trib.entry_at(d.store, d.incarnation, d.seq) j ON trib.are_kin(j.account, d.account)
 		AND trib.field_of(j.bytes, d.kind) = trib.field_of(trib.field_of(d.bytes, 51), d.what)
-	WHERE @is_counted::int8 = 0 OR NOT EXISTS (
+	WHERE trib.is_booked(d.store, d.incarnation, d.seq) AND (@is_counted::int8 = 0 OR NOT EXISTS (
 		SELECT
 		FROM trib.uncounted_refund u
 		WHERE (u.store, u.incarnation, u.seq) = (d.store, d.incarnation, d.seq)
 		OFFSET 0
-	)
+	))
 	ON CONFLICT DO NOTHING
 	RETURNING 1
 )

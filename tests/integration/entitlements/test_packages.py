@@ -618,32 +618,55 @@ class FalseServices(WantsCase):
         store.next_message("receipt_grant", lambda body: body.receipt.seq == sale)
         store.apply()
 
+    @staticmethod
+    def cash_refund(sale, amount, invented=0):
+        """Of a sale of 500. HQ is to bear the invented discount."""
+        m = entries()
+        more = {"returned": m.Returned(qty_milli=[1000], amounts=[amount]),
+                "discounts": [m.DiscountBack(rule="x", amount=invented, by_hq=invented)]} if invented else {}
+        return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
+                        paid_out=[m.Tender(type="cash", amount=amount)], **more)
+
     def test_b20_the_reversal_of_a_refund_that_was_written_off_does_not_count(self):
-        m, store = entries(), self.b
+        store = self.b
         store.header = {"rules_version": self.version}
         store.open("7312")
         sale = store.sale("7312", 500)
 
-        def refund(amount, **more):
-            return m.Refund(of_incarnation=1, of_seq=sale, amount=amount, rest=500 - amount,
-                            paid_out=[m.Tender(type="cash", amount=amount)], **more)
-
         def write_off():
             """Returns what HQ then owes the store."""
             store.sync()
-            exception, = self.approvers.open()
+            (exception,), = self.chain.sql(
+                f"SELECT id FROM trib.exception WHERE state = 'open' AND store = {store.node}")
             self.approvers.decide(exception, "write_off", "--to", "receivable")
             return self.owed_to("0102")
 
-        store.write("7312", refund=refund(500))
-        false = refund(1, returned=m.Returned(qty_milli=[1000], amounts=[1]),
-                       discounts=[m.DiscountBack(rule="x", amount=90000, by_hq=90000)])
+        store.write("7312", refund=self.cash_refund(sale, 500))
+        false = self.cash_refund(sale, 1, invented=90000)
         written_off = store.write("7312", refund=false)
         before = write_off()
 
         store.undo("7312", written_off, false)
 
         self.assertEqual((before, write_off()), (0, 0))
+
+    def test_b20_the_reversal_of_a_refund_in_quarantine_is_not_booked(self):
+        m, store = entries(), self.a
+        store.header = {"rules_version": self.version}
+        sale = store.write(None, order_no="W1", sale=m.Sale(
+            list_amount=500, payable=500, is_walk_in=True, lines=[m.SaleLine(sku="tea", qty_milli=1000, amount=500)],
+            tenders=[m.Tender(type="cash", amount=500)]))
+        store.write(None, order_no="W2", refund=self.cash_refund(sale, 1))
+        store.sync()
+        before, false = self.owed_to("0101"), self.cash_refund(sale, 1, invented=90000)
+
+        store.log.append(m.Entry(node=store.node, incarnation=1, seq=9999, down_seq=0, wall_ms=NOW_MS,
+                                 business_day=DAY, refund=false).SerializeToString())  # so it blocks no receipt
+        malformed = store.log.end
+        reversal = store.undo(None, malformed, false)
+        store.sync()
+
+        self.assertEqual((self.quarantined(store), self.owed_to("0101")), ([malformed, reversal], before))
 
     def owed_to(self, code):
         return int(self.chain.sql(
