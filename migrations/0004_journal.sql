@@ -178,15 +178,6 @@ CREATE TABLE trib.undone (
 	PRIMARY KEY (store, incarnation, seq)
 );
 
--- The refunds that count on no receipt: they were written off, or were a lost host's second ones. HQ has given their
--- sales back what they took, so a reversal that counted would give it back twice (B20).
-CREATE TABLE trib.uncounted_refund (
-	store integer NOT NULL,
-	incarnation integer NOT NULL,
-	seq bigint NOT NULL,
-	PRIMARY KEY (store, incarnation, seq)
-);
-
 -- Derived from HQ's own journal entries of kind `quarantined`.
 CREATE TABLE trib.quarantine (
 	store integer NOT NULL,

@@ -326,7 +326,7 @@ void ingest_clear_room(struct ingest_room *r)
 	out->n_rows = out->n_opened = out->n_cursors = out->n_quarantined = out->n_signed = 0;
 	out->n_pins = out->n_tiers = out->n_refunds = out->n_old = out->n_redated = 0;
 	out->n_of_accounts = out->n_card_dues = out->n_typed = 0;
-	out->late = out->uncounted = NULL;
+	out->late = NULL;
 	cells_clear(&out->holdings);
 	cells_clear(&out->lots);
 	cells_clear(&out->postings);

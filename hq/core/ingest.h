@@ -383,8 +383,6 @@ struct ingest_group {
 	struct cells lots; /* not sorted */
 	const Trib__V1__Entry *late; /* the only entry, if that is late; else NULL */
 	Trib__V1__Entry *verdict; /* then: by late_judge() */
-	const Trib__V1__Entry
-		*uncounted; /* the only entry, if its receipt does not count it; else NULL */
 };
 
 /* Batches that wait, the oldest first. */

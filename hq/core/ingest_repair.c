@@ -88,10 +88,8 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 		d->principal_spent_on = d->bonus_spent_on = 0;
 		d->is_plain = false;
 	}
-	if (x->write_off->has_refunded) {
+	if (x->write_off->has_refunded)
 		cells_clear(&out->receipts);
-		out->uncounted = e;
-	}
 	if (x->books.is_receipt_refused)
 		out->n_reversals = out->n_refunds = 0;
 	for (size_t i = 0; i < out->n_tiers; i++) {

@@ -275,8 +275,6 @@ static void add_moves(struct ingest *g, const Trib__V1__Entry *e, int32_t day)
 	ingest_add_postings(out, e, &g->fold, day);
 	if (late == NULL || !late->is_receipt_gone)
 		add_refund(out, e);
-	else
-		out->uncounted = e;
 }
 
 static bool mentions_pin(const Trib__V1__Entry *e)

@@ -45,11 +45,8 @@ int write_off_sale(const Trib__V1__Entry *e, struct arena *a, Trib__V1__SaleStan
 		return ERR_FULL;
 	trib__v1__sale_stands__init(s);
 	s->store = entry_revenue_store(e);
-	s->off = sign * b->paid_by_points;
-	for (size_t i = 0; i < b->n_discounts; i++) {
-		s->off += sign * b->discounts[i]->amount;
-		s->by_hq += sign * b->discounts[i]->by_hq;
-	}
+	s->off = sign * refund_off(b);
+	s->by_hq = sign * refund_off_by_hq(b);
 	s->has_off = s->off != 0;
 	s->has_by_hq = s->by_hq != 0;
 	*ret = s;

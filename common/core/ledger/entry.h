@@ -85,6 +85,26 @@ const Trib__V1__RefundTopUp *entry_refund_top_up(const Trib__V1__Entry *e);
 /* The queued order that the entry ends, or NULL. */
 const Trib__V1__Queued *entry_queued(const Trib__V1__Entry *e);
 
+/* What a refund reverses of its sale's discounts and of what points had paid, and HQ's part of that; in fen.
+ * fold_entry() must have accepted its entry. */
+static inline int64_t refund_off(const Trib__V1__Refund *b)
+{
+	int64_t sum = b->paid_by_points;
+
+	for (size_t i = 0; i < b->n_discounts; i++)
+		sum += b->discounts[i]->amount;
+	return sum;
+}
+
+static inline int64_t refund_off_by_hq(const Trib__V1__Refund *b)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < b->n_discounts; i++)
+		sum += b->discounts[i]->by_hq;
+	return sum;
+}
+
 /* The store whose revenue the entry changes. That is its own, unless it refunds another store's service. */
 static inline int32_t entry_revenue_store(const Trib__V1__Entry *e)
 {

@@ -138,20 +138,7 @@ bool book_fill_undone(const struct ingest_group *g, struct pg_params *p)
 		pg_field(bytes, x->bytes, x->len);
 	}
 	pg_value_i64(p, (int64_t)n);
-	pg_value_i64(p, g->uncounted == NULL);
 	return n > 0;
-}
-
-bool book_fill_uncounted(const struct ingest_group *g, struct pg_params *p)
-{
-	const Trib__V1__Entry *e = g->uncounted;
-
-	if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_REFUND)
-		return false;
-	pg_value_i64(p, e->node);
-	pg_value_i64(p, e->incarnation);
-	pg_value_i64(p, (int64_t)e->seq);
-	return true;
 }
 
 /* ---- grants that arrived ---- */

@@ -11,7 +11,6 @@
 bool book_fill_rules_notes(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_covered(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_undone(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_uncounted(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_receipts(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_tiers(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_postings(const struct ingest_group *g, struct pg_params *p);

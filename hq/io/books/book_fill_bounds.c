@@ -57,10 +57,13 @@ static bool services_back_of(const Trib__V1__Entry *e, struct services_back *ret
 		*ret = (struct services_back){ .amount = b != NULL ? b->for_services : 0 };
 		return ret->amount != 0;
 	}
-	*ret = (struct services_back){ .amount = b->amount, .off = b->paid_by_points };
-	for (size_t i = 0; i < b->n_discounts; i++)
-		ret->off += b->discounts[i]->amount;
+	*ret = (struct services_back){ .amount = b->amount, .off = refund_off(b) };
 	return true;
+}
+
+static int64_t by_hq_of(const Trib__V1__Entry *e)
+{
+	return entry_refund(e) != NULL ? refund_off_by_hq(entry_refund(e)) : 0;
 }
 
 bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
@@ -73,7 +76,7 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 
 	for (size_t i = 0; i < g->n_refunds; i++)
 		n += entry_slices_back(g->refunds[i], &back) +
-		     services_back_of(g->refunds[i], &services);
+		     services_back_of(g->refunds[i], &services) + (by_hq_of(g->refunds[i]) > 0);
 	begin_numbers(p, columns, 6, n);
 	for (size_t i = 0; i < g->n_refunds; i++) {
 		size_t n_back = entry_slices_back(g->refunds[i], &back);
@@ -86,6 +89,10 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq, 0,
 						       sign * services.amount,
 						       sign * services.off });
+		if (by_hq_of(g->refunds[i]) > 0)
+			put_numbers(columns, 6,
+				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq,
+						       -1, sign * by_hq_of(g->refunds[i]), 0 });
 		for (size_t k = 0; k < n_back; k++) {
 			const Trib__V1__SliceBack *s = back[k];
 			int64_t lot = lot_uncredit(s->lot);

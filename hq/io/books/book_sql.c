@@ -39,8 +39,6 @@ const struct book_sql book_sqls[] = {
 	{ "returned", "SELECT trib.count_back($1, $2, $3, $4)", .fill = book_fill_returned },
 	{ "redated", "SELECT trib.note_redated($1, $2, $3)", .fill = book_fill_redated },
 	{ "runs", "SELECT trib.note_runs($1, $2, $3, $4, $5, $6)", .fill = book_fill_runs },
-	{ "uncounted", "INSERT INTO trib.uncounted_refund VALUES ($1::int8, $2::int8, $3::int8)",
-	  .fill = book_fill_uncounted },
 	{ "tier", tier_sql, .fill = book_fill_tiers },
 	/* These need the posting days of `runs`. */
 	{ "membership", membership_sql, .fill = book_fill_memberships,

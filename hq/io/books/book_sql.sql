@@ -501,10 +501,11 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 -- name: put_back(stores, incarnations, seqs, lots, amounts, principals, holder)
 -- B42: the refunds of a sale put at most into a lot what the sale took from it. `max_fen` and `max_p` are the highest
 -- running sums, so the bound holds after each refund (G7). The lot 0 stands for the sale's services (B43), and its
--- `principal` for discounts and points.
+-- `principal` for discounts and points. The lot -1 stands for HQ's part of the discounts. Neither may fall below 0: a
+-- refund that counted on no receipt is not in these sums, and HQ's own entry has already made up for it.
 WITH d AS (
 	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
-		max(way_fen) AS max_fen, max(way_p) AS max_p
+		min(way_fen) AS min_fen, min(way_p) AS min_p, max(way_fen) AS max_fen, max(way_p) AS max_p
 	FROM (
 		SELECT *, sum(fen) OVER w AS way_fen, sum(p) OVER w AS way_p
 		FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[], @lots::int8[], @amounts::int8[],
@@ -520,18 +521,20 @@ WITH d AS (
 	DO UPDATE SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal
 )
 SELECT trib.refuse(CASE d.lot
+	WHEN -1 THEN 'it takes back more discounts than the refunds of its sale have returned'
 	WHEN 0 THEN 'it refunds goods at the cost of the store that sold them'
 	ELSE 'it puts more into a lot than its sale took from it'
 END)
 FROM (
 	-- The sales are grouped by their row of trib.journal, so that each row's bytes are read once.
 	SELECT store, incarnation_no, (SELECT first_seq FROM trib.entry_at(store, incarnation_no, seq)),
-		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps
+		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps,
+		array_agg(min_fen) AS min_fens, array_agg(min_p) AS min_ps
 	FROM d
 	GROUP BY 1, 2, 3
 ) r,
 	trib.bytes_of_row(r.store, r.incarnation_no, r.first_seq) j(bytes),
-	unnest(r.seqs, r.lots, r.fens, r.ps) AS d(seq, lot, max_fen, max_p)
+	unnest(r.seqs, r.lots, r.fens, r.ps, r.min_fens, r.min_ps) AS d(seq, lot, max_fen, max_p, min_fen, min_p)
 	LEFT JOIN LATERAL (
 		SELECT fen, principal
 		FROM trib.put_back b
@@ -542,11 +545,15 @@ FROM (
 	coalesce(j.bytes[d.seq - r.first_seq + 1],
 		(SELECT bytes FROM trib.entry_at(r.store, r.incarnation_no, d.seq))) sale,
 	LATERAL (
-		SELECT * FROM trib.taken_by(sale, d.lot) WHERE d.lot <> 0
+		SELECT * FROM trib.taken_by(sale, d.lot) WHERE d.lot > 0
+		UNION ALL
+		SELECT NULL, NULL WHERE d.lot = -1
 		UNION ALL
 		SELECT * FROM trib.services_of(sale) WHERE d.lot = 0
 	) t
 WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
+	OR d.lot <= 0 AND @holder::int8 = 0
+		AND (coalesce(b.fen, 0) + d.min_fen < 0 OR coalesce(b.principal, 0) + d.min_p < 0)
 
 -- name: received_by(stores, incarnations, seqs, receivers)
 -- Fails if a store pays back a receipt of its own from another store's merchant account, unless that receipt is store
@@ -560,9 +567,9 @@ WHERE NOT EXISTS (
 	WHERE CASE j.kind WHEN trib.kind_no('refund') THEN trib.int_of(trib.field_of(j.bytes, 37), 3) END = d.receiver
 )
 
--- name: undone(stores, incarnations, seqs, accounts, kinds, reversal_fields, reversals, expected, is_counted)
--- B20: a reversal carries the body of a booked entry, and undoes that entry only once. If that is a refund that counts
--- on no receipt, the reversal must not count either. Field 51 of an entry is its reversal.
+-- name: undone(stores, incarnations, seqs, accounts, kinds, reversal_fields, reversals, expected)
+-- B20: a reversal carries the body of a booked entry, and undoes that entry only once. Field 51 of an entry is its
+-- reversal.
 WITH i AS (
 	INSERT INTO trib.undone
 	SELECT d.store, d.incarnation, d.seq
@@ -570,12 +577,7 @@ WITH i AS (
 		@reversal_fields::int4[], @reversals::bytea[]) AS d(store, incarnation, seq, account, kind, what, bytes)
 	JOIN LATERAL trib.entry_at(d.store, d.incarnation, d.seq) j ON trib.are_kin(j.account, d.account)
 		AND trib.field_of(j.bytes, d.kind) = trib.field_of(trib.field_of(d.bytes, 51), d.what)
-	WHERE trib.is_booked(d.store, d.incarnation, d.seq) AND (@is_counted::int8 = 0 OR NOT EXISTS (
-		SELECT
-		FROM trib.uncounted_refund u
-		WHERE (u.store, u.incarnation, u.seq) = (d.store, d.incarnation, d.seq)
-		OFFSET 0
-	))
+	WHERE trib.is_booked(d.store, d.incarnation, d.seq)
 	ON CONFLICT DO NOTHING
 	RETURNING 1
 )

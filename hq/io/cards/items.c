@@ -91,13 +91,16 @@ json_t *cards_receipt_of(const Trib__V1__Entry *e)
 /* The rows for trib.put_back, as book_fill_put_back() computes them. */
 static json_t *put_back_of(const Trib__V1__Entry *e)
 {
+	const Trib__V1__Refund *b = entry_refund(e);
 	Trib__V1__SliceBack **back;
 	size_t n = entry_slices_back(e, &back);
 	json_t *rows = json_array();
 
-	if (entry_refund(e) != NULL && entry_refund(e)->for_services > 0)
-		sqljson_append(rows, json_pack("[i, I, i]", 0,
-					       (json_int_t)entry_refund(e)->for_services, 0));
+	if (b != NULL && b->for_services > 0)
+		sqljson_append(rows, json_pack("[i, I, i]", 0, (json_int_t)b->for_services, 0));
+	if (b != NULL && refund_off_by_hq(b) > 0)
+		sqljson_append(rows,
+			       json_pack("[i, I, i]", -1, (json_int_t)refund_off_by_hq(b), 0));
 	for (size_t i = 0; i < n; i++) {
 		const Trib__V1__SliceBack *s = back[i];
 		int64_t lot = lot_uncredit(s->lot);

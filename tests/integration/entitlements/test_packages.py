@@ -632,23 +632,16 @@ class FalseServices(WantsCase):
         store.header = {"rules_version": self.version}
         store.open("7312")
         sale = store.sale("7312", 500)
-
-        def write_off():
-            """Returns what HQ then owes the store."""
-            store.sync()
-            (exception,), = self.chain.sql(
-                f"SELECT id FROM trib.exception WHERE state = 'open' AND store = {store.node}")
-            self.approvers.decide(exception, "write_off", "--to", "receivable")
-            return self.owed_to("0102")
-
         store.write("7312", refund=self.cash_refund(sale, 500))
         false = self.cash_refund(sale, 1, invented=90000)
         written_off = store.write("7312", refund=false)
-        before = write_off()
+        self.write_off(store)
+        before = self.owed_to("0102")
 
         store.undo("7312", written_off, false)
 
-        self.assertEqual((before, write_off()), (0, 0))
+        self.write_off(store)
+        self.assertEqual((before, self.owed_to("0102")), (0, 0))
 
     def test_b20_the_reversal_of_a_refund_in_quarantine_is_not_booked(self):
         m, store = entries(), self.a
@@ -667,6 +660,32 @@ class FalseServices(WantsCase):
         store.sync()
 
         self.assertEqual((self.quarantined(store), self.owed_to("0101")), ([malformed, reversal], before))
+
+    def test_b43_the_reversal_of_a_refund_that_was_written_off_makes_no_room(self):
+        m, store = entries(), self.b
+        self.a.header = store.header = {"rules_version": self.version}
+        self.a.open("7313")
+        sale = self.a.write("7313", sale=m.Sale(
+            list_amount=500, payable=500, tenders=[m.Tender(type="cash", amount=500)],
+            lines=[m.SaleLine(sku="cut", qty_milli=1000, amount=500, is_service=True)]))
+        self.fetch_receipt(store, "7313", sale, 0)
+        true, false = self.cash_refund(sale, 100), self.cash_refund(sale, 1, invented=90000)
+        false.discounts[0].by_hq = 0
+        for refund in true, false:
+            refund.of_node, refund.is_service = self.a.node, True
+            written_off = store.write("7313", refund=refund)
+        self.write_off(store)
+
+        reversal = store.undo("7313", written_off, false)
+        store.sync()
+
+        self.assertEqual(self.quarantined(store), [reversal])
+        self.write_off(store)
+
+    def write_off(self, store):
+        store.sync()
+        (exception,), = self.chain.sql(f"SELECT id FROM trib.exception WHERE state = 'open' AND store = {store.node}")
+        self.approvers.decide(exception, "write_off", "--to", "receivable")
 
     def owed_to(self, code):
         return int(self.chain.sql(

@@ -164,12 +164,11 @@ class Lying(WantsCase):
         self.fence("0101")
         other.want(receipt={"store": "0101", "incarnation": 1, "seq": gone})
         other.next_message("receipt_grant")
-        second = old.refund("2", gone, 300, lots["2"])
+        old.refund("2", gone, 300, lots["2"])
         lies = [old.refund("1", kept, 501, lots["1"]), old.refund("2", gone, 1, lots["2"]),
                 old.refund("3", foreign, 500, lots["3"], of_node=other.node)]
         old.sync()
         self.assertEqual(self.quarantined(old), lies)
-        self.assertEqual(self.chain.sql("SELECT seq FROM trib.uncounted_refund"), [[str(second)]])  # B20
         self.prove()
 
     def test_sales_lack_at_most_what_was_released(self):

@@ -188,15 +188,13 @@ static void change_receipt(struct hq *h, const struct receipt_sum *r)
 		world_mark(h->w, MARK_RECEIPT_MOVED_TWICE);
 }
 
-static void undo(struct hq *h, const Trib__V1__Entry *e, bool is_counted)
+static void undo(struct hq *h, const Trib__V1__Entry *e)
 {
 	uint32_t stream = hq_stream_of(h, e->node, e->reversal->of_incarnation);
 	struct entry_row *of = &h->t->streams[stream].t->entries[e->reversal->of_seq];
 
 	if (of->is_undone)
 		hq_refuse(h, "reverses an entry again", e->account.data, 0, e->node);
-	if (is_counted && of->is_off_receipt && entry_refund(e) != NULL)
-		hq_refuse(h, "reverses a refund that did not count", e->account.data, 0, e->node);
 	DISK_SET(&h->disk, of->is_undone, true);
 }
 
@@ -230,7 +228,7 @@ static void write_sums(struct hq *h, const struct ingest_group *g)
 		change_receipt(h, cells_sorted(&g->receipts, i));
 	hq_note_coupon_uses(h, g);
 	for (size_t i = 0; i < g->n_reversals; i++)
-		undo(h, g->reversals[i]->entry, g->uncounted == NULL);
+		undo(h, g->reversals[i]->entry);
 }
 
 bool hq_write_sums(struct hq *h, const struct ingest_group *g)
