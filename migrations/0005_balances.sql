@@ -149,8 +149,8 @@ CREATE INDEX ON trib.receipt (store, order_no) WHERE order_no IS NOT NULL;
 
 -- What refunds have put into a lot and its credit lot, and how much of that as principal into the lot itself. Refunds
 -- by a fenced host that has lost the receipt count separately: then `holder` is not 0. The lot 0 has what was refunded
--- of the sale's services, and as `principal` the discounts that other stores have reversed at the seller's cost (B43).
--- The lot -1 has HQ's part of the discounts that refunds have reversed.
+-- of the sale's services, and as `principal` the discounts that these refunds have reversed (B43). A lot below 0 is a
+-- store, negated, and has HQ's part of the discounts that were reversed at this store's cost.
 CREATE TABLE trib.put_back (
 	store integer NOT NULL,
 	incarnation integer NOT NULL,

@@ -317,6 +317,16 @@ BEGIN
 END
 $$;
 
+-- Returns the fen that HQ bears of a sale's discounts (4). Each has an `amount` (2) and an `hq_percent` (6).
+CREATE OR REPLACE FUNCTION trib.borne_by_hq(entry bytea) RETURNS bigint LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+	RETURN (
+		SELECT coalesce(sum(trib.int_of(d, 2) * trib.int_of(d, 6) / 100), 0)
+		FROM trib.fields_of(trib.field_of(entry, 36), 4) d
+	);
+END
+$$;
+
 -- Raises TB002 with the given message.
 CREATE OR REPLACE FUNCTION trib.refuse(why text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN

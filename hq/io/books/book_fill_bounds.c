@@ -45,19 +45,19 @@ static void put_numbers(struct pg_buffer **columns, size_t n_columns, const int6
 /* What an entry refunds of its sale's services (B43), in fen. */
 struct services_back {
 	int64_t amount;
-	int64_t off; /* discounts and points, if they come back at another store's cost */
+	int64_t off; /* all discounts and points of that refund */
 };
 
 /* False: nothing. A refund at the seller's cost counts in full, whatever lines it names. */
 static bool services_back_of(const Trib__V1__Entry *e, struct services_back *ret)
 {
 	const Trib__V1__Refund *b = entry_refund(e);
+	bool is_own = entry_revenue_store(e) == e->node;
 
-	if (entry_revenue_store(e) == e->node) {
-		*ret = (struct services_back){ .amount = b != NULL ? b->for_services : 0 };
-		return ret->amount != 0;
-	}
-	*ret = (struct services_back){ .amount = b->amount, .off = refund_off(b) };
+	if (b == NULL || (is_own && b->for_services == 0))
+		return false;
+	*ret = (struct services_back){ .amount = is_own ? b->for_services : b->amount,
+				       .off = refund_off(b) };
 	return true;
 }
 
@@ -92,7 +92,8 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 		if (by_hq_of(g->refunds[i]) > 0)
 			put_numbers(columns, 6,
 				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq,
-						       -1, sign * by_hq_of(g->refunds[i]), 0 });
+						       -entry_revenue_store(g->refunds[i]),
+						       sign * by_hq_of(g->refunds[i]), 0 });
 		for (size_t k = 0; k < n_back; k++) {
 			const Trib__V1__SliceBack *s = back[k];
 			int64_t lot = lot_uncredit(s->lot);

@@ -501,8 +501,9 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 -- name: put_back(stores, incarnations, seqs, lots, amounts, principals, holder)
 -- B42: the refunds of a sale put at most into a lot what the sale took from it. `max_fen` and `max_p` are the highest
 -- running sums, so the bound holds after each refund (G7). The lot 0 stands for the sale's services (B43), and its
--- `principal` for discounts and points. The lot -1 stands for HQ's part of the discounts. Neither may fall below 0: a
--- refund that counted on no receipt is not in these sums, and HQ's own entry has already made up for it.
+-- `principal` for discounts and points. A lot below 0 is a store, negated, and has what that store has paid back of
+-- HQ's part of the discounts. These sums may not fall below 0: a refund that counted on no receipt is not in them, and
+-- HQ's own entry has already made up for it.
 WITH d AS (
 	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
 		min(way_fen) AS min_fen, min(way_p) AS min_p, max(way_fen) AS max_fen, max(way_p) AS max_p
@@ -520,8 +521,8 @@ WITH d AS (
 	ON CONFLICT (store, incarnation, seq, lot, holder)
 	DO UPDATE SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal
 )
-SELECT trib.refuse(CASE d.lot
-	WHEN -1 THEN 'it takes back more discounts than the refunds of its sale have returned'
+SELECT trib.refuse(CASE sign(d.lot)
+	WHEN -1 THEN 'the discounts that HQ bears do not fit its sale'
 	WHEN 0 THEN 'it refunds goods at the cost of the store that sold them'
 	ELSE 'it puts more into a lot than its sale took from it'
 END)
@@ -547,7 +548,7 @@ FROM (
 	LATERAL (
 		SELECT * FROM trib.taken_by(sale, d.lot) WHERE d.lot > 0
 		UNION ALL
-		SELECT NULL, NULL WHERE d.lot = -1
+		SELECT trib.borne_by_hq(sale), 0 WHERE d.lot < 0
 		UNION ALL
 		SELECT * FROM trib.services_of(sale) WHERE d.lot = 0
 	) t

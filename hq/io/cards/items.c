@@ -97,10 +97,11 @@ static json_t *put_back_of(const Trib__V1__Entry *e)
 	json_t *rows = json_array();
 
 	if (b != NULL && b->for_services > 0)
-		sqljson_append(rows, json_pack("[i, I, i]", 0, (json_int_t)b->for_services, 0));
+		sqljson_append(rows, json_pack("[i, I, I]", 0, (json_int_t)b->for_services,
+					       (json_int_t)refund_off(b)));
 	if (b != NULL && refund_off_by_hq(b) > 0)
-		sqljson_append(rows,
-			       json_pack("[i, I, i]", -1, (json_int_t)refund_off_by_hq(b), 0));
+		sqljson_append(rows, json_pack("[i, I, i]", -entry_revenue_store(e),
+					       (json_int_t)refund_off_by_hq(b), 0));
 	for (size_t i = 0; i < n; i++) {
 		const Trib__V1__SliceBack *s = back[i];
 		int64_t lot = lot_uncredit(s->lot);

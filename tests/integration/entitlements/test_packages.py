@@ -682,6 +682,21 @@ class FalseServices(WantsCase):
         self.assertEqual(self.quarantined(store), [reversal])
         self.write_off(store)
 
+    def test_b43_a_refund_makes_no_store_pay_hq_for_a_discount_that_hq_never_bore(self):
+        store = self.b
+        store.header = {"rules_version": self.version}
+        store.open("7314")
+        sale = store.sale("7314", 500)
+        store.sync()
+        before = self.owed_to("0102")
+
+        false = store.write("7314", refund=self.cash_refund(sale, 1, invented=1))
+        store.sync()
+
+        self.assertEqual(self.quarantined(store), [false])
+        self.write_off(store)
+        self.assertEqual(self.owed_to("0102"), before)
+
     def write_off(self, store):
         store.sync()
         (exception,), = self.chain.sql(f"SELECT id FROM trib.exception WHERE state = 'open' AND store = {store.node}")
@@ -699,7 +714,7 @@ class FalseServices(WantsCase):
             ("cut", 100, {"is_service": True}), ("wash", 20, {"is_option": True}),
             ("cake", 350, {}), ("candle", 30, {"is_option": True}))]
         invented = {"returned": m.Returned(qty_milli=[1000, 0, 0, 0], amounts=[10, 0, 0, 0]),
-                    "discounts": [m.DiscountBack(rule="x", amount=3, by_hq=1)]}
+                    "discounts": [m.DiscountBack(rule="x", amount=3)]}
 
         def of_seller():
             """Its revenue, and what the others owe it."""

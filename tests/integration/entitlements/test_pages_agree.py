@@ -149,7 +149,7 @@ class Pages(RefundCase):
 
         self.assertEqual(self.chain.sql("SELECT fen, principal FROM trib.put_back"
                                         f" WHERE lot = 0 AND seq = {sale['txn'].rpartition('-')[2]}"),
-                         [[str(3 * 5085), "565"]])
+                         [[str(3 * 5085), str(3 * 565 + 1130)]])  # with the cake's discount
 
     @pytest.mark.slow
     def test_services_count_for_the_seller_and_cancellations_are_no_refunds(self):
