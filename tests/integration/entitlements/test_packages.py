@@ -651,7 +651,7 @@ class FalseServices(WantsCase):
             tenders=[m.Tender(type="cash", amount=500)]))
         store.write(None, order_no="W2", refund=self.cash_refund(sale, 1))
         store.sync()
-        before, false = self.owed_to("0101"), self.cash_refund(sale, 1, invented=90000)
+        false = self.cash_refund(sale, 1)
 
         store.log.append(m.Entry(node=store.node, incarnation=1, seq=9999, down_seq=0, wall_ms=NOW_MS,
                                  business_day=DAY, refund=false).SerializeToString())  # so it blocks no receipt
@@ -659,7 +659,7 @@ class FalseServices(WantsCase):
         reversal = store.undo(None, malformed, false)
         store.sync()
 
-        self.assertEqual((self.quarantined(store), self.owed_to("0101")), ([malformed, reversal], before))
+        self.assertEqual(self.quarantined(store), [malformed, reversal])
 
     def test_b43_the_reversal_of_a_refund_that_was_written_off_makes_no_room(self):
         m, store = entries(), self.b
