@@ -482,7 +482,8 @@ class Memberships(PaymentCase):
         self.at_rest()
         obstacle = f"SELECT crm.own_refund_obstacle(p, now()) FROM crm.payment p WHERE number = '{running}'"
         offline = "UPDATE trib.reported_status SET is_reporting = false, last_seen = now() - interval '1 minute'"
-        self.assertEqual([self.chain.sql(f"BEGIN; {first}; {obstacle}; ROLLBACK") for first in ("", offline)],
+        begin = "BEGIN; SET LOCAL TIME ZONE 'Asia/Shanghai'"  # as in trib-crm's sessions
+        self.assertEqual([self.chain.sql(f"{begin}; {first}; {obstacle}; ROLLBACK") for first in ("", offline)],
                          [[[""]], [["unbooked"]]])
 
         queued = self.bought(visitor)
