@@ -27,11 +27,13 @@ foreach name : ['schema']
 endforeach
 
 relay_spool_lib = static_library('tribrelayspool', 'io/spool/region_rows.c', 'io/spool/spool.c',
-  'io/spool/spool_stream.c', relay_schema, dependencies: [relay_core, common_io])
+  'io/spool/spool_copy.c', 'io/spool/spool_stream.c', relay_schema,
+  dependencies: [relay_core, common_io])
 relay_spool = declare_dependency(link_with: relay_spool_lib, dependencies: [relay_core, common_io])
 
 relay_io_lib = static_library('tribrelay', files(
     'io/alarms.c',
+    'io/copier.c',
     'io/daemon_metrics.c',
     'io/directory.c',
     'io/doctor.c',

@@ -119,6 +119,7 @@ static const struct page {
 	{ "GET", "/v1/region", CALLER_ADMIN, on_region },
 	{ "GET", "/v1/days", CALLER_ADMIN, relayd_on_days },
 	{ "GET", "/v1/accounts/{}", CALLER_ADMIN, relayd_on_account },
+	{ "POST", "/v1/spool-copy", CALLER_ADMIN, copier_on_request },
 };
 
 static const struct page *find_page(const struct http_request *req, struct http_match *ret,

@@ -249,6 +249,7 @@ static int serve_http(struct relayd *d)
 {
 	struct http_server_options options = { .host = d->settings->http.host,
 					       .port = d->settings->http.port,
+					       .body_max_bytes = 1 << 20, /* copier.h */
 					       .has_pages = true };
 	const struct http_handler handler = { .on_request = relayd_on_http, .ctx = d };
 	char why[TLS_LISTENER_ERROR_BYTES], subject[32];
@@ -373,6 +374,7 @@ void relayd_destroy(struct relayd *d)
 		relayd_commit(d); /* also sends the acks */
 	stop_watchers(d);
 	pruner_finish(d);
+	copier_finish(d);
 	page_scan_stop(&d->scan, d->loop);
 	region_destroy(d->region);
 	http_server_destroy(d->http);

@@ -22,6 +22,7 @@
 #include "relay/core/relay.h"
 #include "relay/core/tickets.h"
 #include "relay/io/alarms.h"
+#include "relay/io/copier.h"
 #include "relay/io/daemon_metrics.h"
 #include "relay/io/directory.h"
 #include "relay/io/identity.h"
@@ -54,6 +55,7 @@ struct relayd {
 	struct tickets tickets;
 	struct region *region;
 	struct pruner pruner;
+	struct copier copier;
 	struct page_scan scan;
 	struct daemon_metrics metrics;
 

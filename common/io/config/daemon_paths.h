@@ -31,6 +31,7 @@
 #define ONLINE_TOKEN_FILE "online.token" /* trib-crm's: the token of its lane at the store ONLINE */
 #define WEBHOOK_KEY_FILE "webhook.key" /* trib-crm's: the secrets of webhooks are derived from it */
 #define SPOOL_FILE "spool.db" /* a relay's */
+#define SPOOL_COPY_FILE "spool.copy" /* of a relay on HQ's machine, for trib-backup */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */
 #define CHAIN_KEYS_FILE "chain.keys" /* a store's, like the next two */
 #define JOURNAL_FILE "journal.db"

@@ -90,6 +90,10 @@ static const char *const texts[SQL_COUNT] = {
 	[SQL_HOLDERS] = "SELECT node, incarnation, no, principal, bonus, points, is_home, packages "
 			"FROM region_holding JOIN region_view ON no = view WHERE account = ?1 "
 			"ORDER BY principal + bonus DESC, no",
+	[SQL_CERTIFICATES] = "SELECT node, incarnation, certificate FROM store",
+	[SQL_ALL_BOOKED] = "SELECT node, incarnation, booked_seq, booked FROM store",
+	[SQL_ROSTER_ROW] = "SELECT version, roster FROM roster",
+	[SQL_STREAMS] = "SELECT no >> 11, no >> 1 & 1023, no & 1 FROM stream",
 };
 
 __attribute__((noreturn)) static void die(struct spool *sp, const char *where)

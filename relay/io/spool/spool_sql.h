@@ -1,6 +1,6 @@
 /* Declares the spool's SQLite connection and its prepared statements.
  *
- * Only spool.c, spool_stream.c and region_rows.c include this header. Other files use spool.h. */
+ * Only the files of this folder include this header. Other files use spool.h. */
 #ifndef TRIB_RELAY_SPOOL_SQL_H
 #define TRIB_RELAY_SPOOL_SQL_H
 
@@ -43,6 +43,10 @@ enum spool_statement {
 	SQL_HOLDING,
 	SQL_KEEP_HOLDING,
 	SQL_HOLDERS,
+	SQL_CERTIFICATES,
+	SQL_ALL_BOOKED,
+	SQL_ROSTER_ROW,
+	SQL_STREAMS,
 	SQL_COUNT,
 };
 
@@ -61,6 +65,9 @@ sqlite3_stmt *spool_write(struct spool *sp, enum spool_statement q);
 
 /* Run a write to its end and reset it. */
 void spool_run_write(struct spool *sp, sqlite3_stmt *q);
+
+/* Mark the stream as forked. */
+void spool_mark_forked(struct spool *sp, struct spool_stream *st);
 
 /* Step to the next row. False: there is none. Ends the process on an error. Reset q when done. */
 bool spool_has_row(struct spool *sp, sqlite3_stmt *q);

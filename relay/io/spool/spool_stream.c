@@ -134,6 +134,17 @@ static int64_t count_evidence(struct spool *sp, const struct spool_stream *st)
 	return n;
 }
 
+void spool_mark_forked(struct spool *sp, struct spool_stream *st)
+{
+	sqlite3_stmt *q = spool_write(sp, SQL_FORK_STREAM);
+
+	if (q == NULL)
+		return;
+	sqlite3_bind_int64(q, 1, st->no);
+	spool_run_write(sp, q);
+	st->is_forked = true;
+}
+
 void spool_keep_evidence(struct spool *sp, struct spool_stream *st, const void *batch, size_t len,
 			 int64_t wall_ms)
 {
@@ -148,12 +159,7 @@ void spool_keep_evidence(struct spool *sp, struct spool_stream *st, const void *
 		sqlite3_bind_blob64(q, 3, batch, len, SQLITE_STATIC);
 		spool_run_write(sp, q);
 	}
-	q = spool_write(sp, SQL_FORK_STREAM);
-	if (q == NULL)
-		return;
-	sqlite3_bind_int64(q, 1, st->no);
-	spool_run_write(sp, q);
-	st->is_forked = true;
+	spool_mark_forked(sp, st);
 }
 
 int spool_head(struct spool *sp, const struct spool_stream *st, uint64_t seq,

@@ -12,7 +12,7 @@
 
 #include "common/io/sqlite/damage.h"
 #include "relay/io/spool/region_rows.h"
-#include "relay/io/spool/spool.h"
+#include "relay/io/spool/spool_copy.h"
 
 #define UP TRIB__V1__DIRECTION__UP
 #define N 100
@@ -287,6 +287,99 @@ static void damaged_file_is_refused_and_noted_until_it_is_replaced(void **state)
 	assert_int_equal(rmdir(dir), 0);
 }
 
+/* ---- copies ---- */
+
+static struct spool_copy *begin_copy(struct fixture *f, uint64_t up_seq)
+{
+	const struct spool_cut cuts[] = { { 900, 1, 3, 3 },
+					  { 107, 1, up_seq, 0 },
+					  { 107, 2, 3, 3 } };
+	char why[SPOOL_WHY_BYTES];
+	struct spool_copy *c;
+
+	assert_int_equal(spool_commit(f->spool), 0);
+	assert_int_equal(spool_copy_create(f->spool, f->dir, cuts, 3, &c, why), 0);
+	return c;
+}
+
+/* Finish the copy, and open it in place of the spool. */
+static void restore_copy(struct fixture *f, struct spool_copy *c)
+{
+	char copy[128], spool[128];
+
+	assert_int_equal(spool_copy_step(c), 0);
+	spool_copy_destroy(c);
+	spool_close(f->spool);
+	snprintf(copy, sizeof(copy), "%s/%s", f->dir, SPOOL_COPY_FILE);
+	snprintf(spool, sizeof(spool), "%s/%s", f->dir, SPOOL_FILE);
+	assert_int_equal(rename(copy, spool), 0);
+	open_it(f);
+}
+
+static void copy_has_the_items_after_the_cut_as_they_were_at_its_beginning(void **state)
+{
+	struct fixture *f = *state;
+	ProtobufCBinaryData kept;
+	struct spool_copy *c;
+	struct spool_run run;
+
+	spool_add_store(f->spool, 107, 1, "certificate", 11);
+	spool_keep_booked(f->spool, 107, 1, 10, "ack", 3);
+	spool_keep_roster(f->spool, 4, "roster", 6);
+	append(f, 1, 10, "ten");
+	append(f, 11, 20, "twenty");
+	spool_keep_evidence(f->spool, &f->st, "fork", 4, 0);
+	c = begin_copy(f, 7);
+	append(f, 21, 30, "thirty");
+	assert_int_equal(spool_commit(f->spool), 0);
+	restore_copy(f, c);
+	assert_int_equal(f->st.base.seq, 7);
+	assert_int_equal(f->st.end.seq, 20);
+	assert_true(f->st.is_forked);
+	assert_int_equal(spool_read(f->spool, &f->st, 8, 19, SYNC_BATCH_MAX_BYTES, &f->arena, &run),
+			 0);
+	assert_int_equal(run.last_seq, 10);
+	assert_memory_equal(run.prev_head, f->heads[7], HEAD_BYTES);
+	assert_memory_equal(run.signed_head.data, "ten", 3);
+	assert_int_equal(spool_booked(f->spool, 107, 1, &f->arena, &kept), 0);
+	assert_int_equal(spool_roster(f->spool, &f->arena, &kept), 0);
+}
+
+static void copy_stays_within_the_spool_wherever_the_cut_is(void **state)
+{
+	struct fixture *f = *state;
+	struct position five = { .seq = 5 };
+
+	memcpy(five.head, f->heads[5], HEAD_BYTES);
+	append(f, 1, 10, "ten");
+	spool_prune(f->spool, &f->st, &five);
+	restore_copy(f, begin_copy(f, 2));
+	assert_int_equal(f->st.base.seq, 5);
+	assert_int_equal(f->st.end.seq, 10);
+	restore_copy(f, begin_copy(f, 50));
+	assert_int_equal(f->st.base.seq, 10);
+	assert_memory_equal(f->st.end.head, f->heads[10], HEAD_BYTES);
+}
+
+static void copy_fails_if_its_items_are_deleted_meanwhile(void **state)
+{
+	struct fixture *f = *state;
+	struct position five = { .seq = 5 };
+	struct spool_copy *c;
+	char path[128];
+
+	memcpy(five.head, f->heads[5], HEAD_BYTES);
+	append(f, 1, 10, "ten");
+	c = begin_copy(f, 0);
+	spool_prune(f->spool, &f->st, &five);
+	append(f, 11, 20, "twenty");
+	assert_int_equal(spool_commit(f->spool), 0);
+	assert_int_equal(spool_copy_step(c), ERR_STATE);
+	spool_copy_destroy(c);
+	snprintf(path, sizeof(path), "%s/%s", f->dir, SPOOL_COPY_FILE);
+	assert_int_equal(access(path, F_OK), -1);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -300,6 +393,9 @@ int main(void)
 		T(the_newest_view_of_an_incarnation_is_the_one_kept),
 		T(second_opening_is_refused),
 		T(damaged_file_is_refused_and_noted_until_it_is_replaced),
+		T(copy_has_the_items_after_the_cut_as_they_were_at_its_beginning),
+		T(copy_stays_within_the_spool_wherever_the_cut_is),
+		T(copy_fails_if_its_items_are_deleted_meanwhile),
 	};
 
 	return cmocka_run_group_tests_name("relay_spool", tests, NULL, NULL);
