@@ -349,6 +349,16 @@ BEGIN
 END
 $$;
 
+-- Returns whether a user at HQ has entered a record for the account since an erasure. Nobody else can (B92).
+CREATE OR REPLACE FUNCTION trib.has_joined_since(of uuid, erased_at timestamptz)
+RETURNS boolean
+LANGUAGE sql STABLE AS $$
+	SELECT EXISTS (
+		SELECT FROM trib.member_change
+		WHERE account = (SELECT trib.root(of)) AND entered_for = of AND source = 0 AND at > erased_at
+	)
+$$;
+
 -- Carries out the opt-outs that a restore has lost (IC18), and skips those that the database has. `clearing` is a
 -- sealed change that clears the consent or the phone number, and `no_phone` is the hash of "". The change gets the
 -- opt-out's time, so it overrides an older value that a store sends again later, but not a newer one. The account
@@ -374,10 +384,7 @@ BEGIN
 
 		IF o.kind = 'erasure' THEN
 			PERFORM trib.forget_account(o.account, years)
-			WHERE NOT EXISTS (
-				SELECT FROM trib.member_change
-				WHERE account = o.remaining AND entered_for = o.account AND source = 0 AND at > o.at
-			);
+			WHERE NOT trib.has_joined_since(o.account, o.at);
 			CONTINUE;
 		END IF;
 		CONTINUE WHEN trib.is_forgotten(o.account);

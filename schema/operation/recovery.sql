@@ -307,7 +307,8 @@ BEGIN
 			ON CONFLICT (account, node) DO UPDATE SET passed = greatest(d.passed, b.points);
 			PERFORM trib.notify_store(b.store, b.account);
 		WHEN 'forgotten' THEN
-			PERFORM trib.erase_record(b.account, b.years);
+			PERFORM trib.erase_record(b.account, b.years)
+			WHERE NOT trib.has_joined_since(b.account, to_timestamp(b.at_ms / 1000.0));
 		WHEN 'part' THEN
 			INSERT INTO trib.rule_part VALUES (sha256(b.bytes), b.bytes) ON CONFLICT DO NOTHING;
 		WHEN 'grant' THEN

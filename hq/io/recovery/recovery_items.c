@@ -255,8 +255,8 @@ bool recovery_job_add_message(json_t *items, const Trib__V1__DownMessage *m)
 	case TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS:
 		if (m->member_news->has_forgotten)
 			add(items, "forgotten", m->node, m->incarnation,
-			    json_pack("{s:o, s:I}", "account", uuid(m->member_news->forgotten),
-				      "years",
+			    json_pack("{s:o, s:I, s:I}", "account", uuid(m->member_news->forgotten),
+				      "at_ms", (json_int_t)m->wall_ms, "years",
 				      (json_int_t)config_int(recovery_job.h->config, "hq",
 							     "keep_buyers_years")));
 		break;
