@@ -139,6 +139,8 @@ CREATE TABLE trib.backup (
 	tool text PRIMARY KEY CHECK (tool IN ('restic', 'barman')),
 	saved_at timestamptz,          -- the newest backup, which for Barman is a base backup; null: there is none
 	save_error text,               -- why the attempts since then have failed
+	copied_at timestamptz,         -- when the minute's copy was last up to date
+	copy_error text,               -- why the attempts since then have failed
 	is_local boolean NOT NULL DEFAULT false, -- the target is on HQ's own machine
 	has_books boolean NOT NULL DEFAULT true, -- false: restic leaves them to Barman
 	trial_at timestamptz,          -- the newest trial restore,

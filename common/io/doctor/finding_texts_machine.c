@@ -524,6 +524,13 @@ const struct finding_text finding_texts_machine[] = {
 	  "本应每小时一次。可能是定时任务没有启用，或某次备份耗时过长。",
 	  "As root on HQ's machine: systemctl enable --now trib-backup.timer; trib-backup save.",
 	  "请在总部主机上以 root 执行 systemctl enable --now trib-backup.timer 和 trib-backup save。" },
+	{ "backup_copy_old", "the minute's copy has not been made for {minutes} minutes",
+	  "已有 {minutes} 分钟没有写入增量副本",
+	  "If HQ's machine is lost now, its stores lose all trade since then. The timer is off, or a run hangs.",
+	  "如果总部主机此时丢失，本机门店此后的交易都会丢失。可能是定时任务没有启用，或某条命令卡住了。",
+	  "As root on HQ's machine: systemctl enable --now trib-backup.timer; "
+	  "systemctl restart --no-block trib-backup.",
+	  "请在总部主机上以 root 执行 systemctl enable --now trib-backup.timer 和 systemctl restart --no-block trib-backup。" },
 	{ "backup_trial_failed", "the trial restore has failed: {detail}", "恢复演练失败：{detail}",
 	  "The backup is damaged, the books are wrong, or HQ's machine lacks space for the trial.",
 	  "备份已损坏、账目有误，或总部主机没有足够空间进行演练。",

@@ -6,6 +6,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/backup.h"
 
+#define COPY_MAX_MINUTES 10
 #define HOURLY_MAX_HOURS 3
 #define DAILY_MAX_HOURS 48
 #define TRIAL_MAX_DAYS 35
@@ -14,8 +15,9 @@
 static void add(json_t *findings, enum doctor_state state, const char *code,
 		const struct backup_state *b, const char *detail)
 {
-	doctor_add(findings, state, "backup", code, "{s:I, s:I, s:s}", "hours",
-		   (json_int_t)b->hours, "days", (json_int_t)b->trial_days, "detail", detail);
+	doctor_add(findings, state, "backup", code, "{s:I, s:I, s:I, s:s}", "minutes",
+		   (json_int_t)b->copy_minutes, "hours", (json_int_t)b->hours, "days",
+		   (json_int_t)b->trial_days, "detail", detail);
 }
 
 static bool is_untried(const struct backup_state *b)
@@ -34,6 +36,8 @@ static void check_restic(const struct hqd *h, const struct backup_state *b, json
 		add(findings, DOCTOR_WARNING, "backup_none", b, "");
 	else if (b->hours >= (is_starting ? DAILY_MAX_HOURS : HOURLY_MAX_HOURS))
 		add(findings, DOCTOR_PROBLEM, "backup_old", b, "");
+	else if (b->copy_minutes >= COPY_MAX_MINUTES)
+		add(findings, DOCTOR_PROBLEM, "backup_copy_old", b, "");
 	else if (b->trial_error[0] != '\0')
 		add(findings, DOCTOR_PROBLEM, "backup_trial_failed", b, b->trial_error);
 	else if (is_untried(b))

@@ -119,6 +119,7 @@ bool backup_state(enum backup_tool tool, struct backup_state *ret)
 		.has_books = pg_bool(r, row, LOOK_HAS_BOOKS),
 		.hours = pg_int(r, row, LOOK_HOURS),
 		.trial_days = pg_int(r, row, LOOK_TRIAL_DAYS),
+		.copy_minutes = pg_int(r, row, LOOK_COPY_MINUTES),
 		.save_error = pg_text(r, row, LOOK_SAVE_ERROR),
 		.trial_error = pg_text(r, row, LOOK_TRIAL_ERROR),
 	};

@@ -36,6 +36,7 @@ struct backup_state { /* its texts are valid until the loop's next turn */
 	bool is_local; /* the target is on HQ's own machine */
 	bool has_books;
 	int64_t hours, trial_days; /* the ages of the newest backup and of the newest trial */
+	int64_t copy_minutes; /* since the minute's copy was up to date; 0 if there never was one */
 	const char *save_error, *trial_error; /* or "" */
 };
 
