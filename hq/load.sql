@@ -61,7 +61,7 @@ SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, firs
 	skips AS n_skips,
 	trib.is_promoted_from(database_id) AS is_promoted,
 	(SELECT approvals FROM trib.failover) AS approvals,
-	counted_decisions, has_lost_hosts,
+	counted_decisions, lost_hosts <> '{}' AS has_lost_hosts,
 	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac,
 	w.tick,
 	(1000 * abs(extract(epoch FROM now() - w.at)))::int8 AS outage_ms -- a clock that went back proves nothing

@@ -16,7 +16,9 @@ CREATE TABLE trib.chain (
 	created_at timestamptz NOT NULL DEFAULT now(),
 	witness text,                  -- trib.witness() when trib-hq last knew the state of the books
 	is_restored boolean NOT NULL DEFAULT false, -- the database was restored, and the recovery has not ended
-	has_lost_hosts boolean NOT NULL DEFAULT false, -- stores' hosts were lost together with the database
+	-- The stores' hosts that were lost together with the database, until the recovery ends: each one's
+	-- certificate in hex, with the last of its entries that the backup has.
+	lost_hosts jsonb NOT NULL DEFAULT '{}',
 	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
 	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
 	pruned_seqs bigint[] NOT NULL DEFAULT '{}', -- for each of them, how far its host has applied that log, or 0

@@ -44,10 +44,11 @@
  *       its entries wait. Otherwise a stolen host could get a grant, or have an entry booked, just
  *       before HQ carries the revocation out. The entries do not wait during a recovery, because
  *       other stores' entries may depend on them.
- *   MD8 A store's host that was lost together with HQ's machine is fenced before anything is
- *       settled. Otherwise the value that it had returned would count as the chain's loss, and be
- *       released to the member once more. When all other nodes have reported, HQ gives up the
- *       grants of lots that only this host knew, without an operator's confirmation.
+ *   MD8 A store's host that was lost together with HQ's machine is fenced after its last entry that
+ *       was saved, and before anything is settled. Otherwise the value that it had returned would
+ *       count as the chain's loss, and be released to the member once more. When all other nodes
+ *       have reported, HQ gives up the grants of lots that only this host knew, without an
+ *       operator's confirmation.
  *   MD9 After ASKING, an entry that the database refuses waits while reported entries are still
  *       being booked, but at most RECOVERY_PATIENCE_MS. If the relays were restored too, nothing
  *       may prove the restore, and yet the entry may need one of another store.

@@ -84,7 +84,8 @@ DECLARE
 BEGIN
 	UPDATE trib.chain
 	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
-		unreported = holders, pruned_seqs = pruned, has_lost_hosts = has_lost_hosts AND restored;
+		unreported = holders, pruned_seqs = pruned,
+		lost_hosts = CASE WHEN restored THEN lost_hosts ELSE '{}' END;
 	PERFORM trib.report_lost_decisions() WHERE NOT restored;
 	DELETE FROM trib.debt_sent WHERE NOT restored;
 
@@ -138,19 +139,36 @@ LANGUAGE sql AS $$
 	WHERE store = node AND incarnation = incarnation_no AND state = 'active'
 $$;
 
+-- Marks the hosts that were lost with HQ's machine for fencing, each after the last entry that the backup has (MD8).
+CREATE OR REPLACE FUNCTION trib.fence_lost_hosts() RETURNS void LANGUAGE sql AS $$
+	SELECT trib.take_fence(i.store, i.incarnation, greatest(i.booked_seq, lost.seq::bigint))
+	FROM trib.chain c
+	CROSS JOIN LATERAL jsonb_each_text(c.lost_hosts) AS lost(certificate, seq)
+	JOIN trib.incarnation i ON i.certificate = decode(lost.certificate, 'hex')
+$$;
+
 -- Prepares books that trib-backup has restored after the loss of HQ's machine, before trib-hq starts on them.
--- `certificates` are those of the stores' hosts that ran on that machine. The recovery will fence these hosts, so that
--- it does not wait for them, and takes from their value what it had granted to others (MD8). It waits for all other
--- hosts, although the relay that could prove a loss may be gone too. `restores` is 1 unless earlier restores have
--- begun epochs that this backup lacks. Opens the exception `machine_restored`.
-CREATE OR REPLACE FUNCTION trib.restore_machine(saved_at timestamptz, restores integer, certificates bytea[])
+-- `certificates` are those of the stores' hosts that ran on that machine, and `spooled` says how far its restored
+-- relay has each journal. The recovery books what that relay has of these hosts, and fences them. So it does not wait
+-- for them, and takes from their value what it had granted to others (MD8). It waits for all other hosts, which may
+-- know more than the relay. `restores` is 1 unless earlier restores have begun epochs that this backup lacks. Opens the
+-- exception `machine_restored`.
+CREATE OR REPLACE FUNCTION trib.restore_machine(
+	saved_at timestamptz, restores integer, certificates bytea[], spooled jsonb
+)
 RETURNS void
 LANGUAGE sql AS $$
-	SELECT trib.take_fence(store, incarnation, booked_seq)
-	FROM trib.incarnation
-	WHERE certificate = ANY (certificates);
+	UPDATE trib.chain
+	SET lost_hosts = lost_hosts || (
+		SELECT coalesce(jsonb_object_agg(encode(certificate, 'hex'), coalesce(s.spooled_seq, 0)), '{}')
+		FROM unnest(certificates) certificate
+		CROSS JOIN LATERAL trib.field_of(certificate, 1) payload
+		LEFT JOIN jsonb_to_recordset(spooled) AS s(node integer, incarnation integer, spooled_seq bigint)
+			ON s.node = trib.number_of(trib.field_of(payload, 3))
+				AND s.incarnation = trib.number_of(trib.field_of(payload, 4))
+	);
 
-	UPDATE trib.chain SET has_lost_hosts = cardinality(certificates) > 0;
+	SELECT trib.fence_lost_hosts();
 
 	SELECT trib.save_recovery(hq_epoch + restores, true, 0, unreported, pruned_seqs) FROM trib.chain;
 
@@ -195,6 +213,8 @@ BEGIN
 		store, incarnation, state, certificate, sign_key, curve_key, booked_head, down_head
 	)
 	VALUES (b.store, b.incarnation, 'active', b.signed, b.sign_key, b.curve_key, b.head, b.down_head);
+
+	PERFORM trib.fence_lost_hosts();
 END
 $$;
 

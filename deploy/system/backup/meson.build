@@ -1,7 +1,8 @@
 # trib-backup, with its units for HQ's machine, and those for the machine that runs Barman.
 install_data('trib-backup', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 module_dir = get_option('datadir') / 'tributary/trib_backup'
-foreach name : ['barman', 'books', 'restore', 'save', 'services', 'system', 'target', 'trial']
+foreach name : ['barman', 'books', 'copies', 'recent', 'restore', 'result', 'save',
+    'services', 'system', 'target', 'trial']
   install_data('trib_backup' / name + '.py', install_dir: module_dir)
 endforeach
 install_data('trib_backup/askpass', install_dir: module_dir, install_mode: 'rwxr-xr-x')

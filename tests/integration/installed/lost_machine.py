@@ -1,7 +1,7 @@
 """The scenario of a lost machine, which the suite and tests/debian both run.
 
-An all-in-one chain with trib-crm and two more stores trades, is backed up, trades on, and loses its machine. The test
-gateways and providers outlast it, as the real ones would."""
+An all-in-one chain with trib-crm and two more stores trades, is backed up, and trades on. It loses its machine just
+before a further minute's copy. The test gateways and providers outlast it, as the real ones would."""
 
 import html
 import os
@@ -22,6 +22,7 @@ PAGE, ONLINE = "http://127.0.0.1:7408", "http://127.0.0.1:7321"
 PHONE, NAME, NOTE = "13800006001", "王小明", "allergic to nuts"
 # Cards of the machine's own store. The first is a member's, who pays online.
 ONLINE_CARD, SHARED_CARD, LOST_CARD = "622200016001", "622200016002", "622200016003"
+NEW_CARD, NEW_PHONE, BLOCKED_CARD = "622200016004", "13800006004", "622200016005"
 LOG = "/run/restore.log"
 
 
@@ -118,12 +119,14 @@ class LostMachine(InstalledChain):
         self.connect_crm()
         own = self.counters["0101"]
         self.accounts = {card: own.post("cards", card_no=card, **more)["account"] for card, more in (
-            (ONLINE_CARD, {"member": {"name": NAME, "phone": PHONE}}), (SHARED_CARD, {}), (LOST_CARD, {}))}
+            (ONLINE_CARD, {"member": {"name": NAME, "phone": PHONE}}), (SHARED_CARD, {}), (LOST_CARD, {}),
+            (BLOCKED_CARD, {}))}
         self.top_up(own, SHARED_CARD, 10000)
         for code in ("0201", "0202"):
             self.counters[code] = counter = self.open_counter(*self.add_store(code))
             self.accounts[code] = counter.post("cards", card_no=code)["account"]
             self.top_up(counter, code, 5000)
+        self.tribctl(f"staff add 0101 7 --name 小李 --rights sell {WHY}")
         self.wait_booked()
         self.add_users("lin", "zhao", "wang")
         self.there(f"echo {NOTE} >/run/note")
@@ -142,13 +145,28 @@ class LostMachine(InstalledChain):
         own, first, second = self.counters.values()
         self.pay(own, SHARED_CARD, 500)
         self.pay(second, SHARED_CARD, 3000)
+        self.accounts[NEW_CARD] = own.post("cards", card_no=NEW_CARD,
+                                           member={"name": NAME, "phone": NEW_PHONE})["account"]
+        self.top_up(own, NEW_CARD, 50000)
+        wait_until(lambda: self.find(first, NEW_PHONE), what="HQ has the new member, which")
+        self.top_up(first, NEW_CARD, 20000)
+        self.there(f"echo {BLOCKED_CARD} >/run/card")
+        self.tribctl(f"card block --card-file /run/card {WHY}", "lin")
+        self.tribctl(f"staff disable 0101 7 {WHY}", "lin")
+        self.tribctl(f"user disable wang {WHY}")
+        self.wait_booked()
+        self.there("trib-backup tend")  # makes only the minute's copy, because no hourly backup is due
+
+    def trade_in_last_minute(self):
+        own, first, second = self.counters.values()
         self.top_up(own, LOST_CARD, 4000)
         self.pay(first, LOST_CARD, 1500, "SPENT-LOST")
         self.pay(first, "0201", 1000)
         self.pay(second, "0202", 700)
         self.wait_booked()
-        self.tribctl(f"user disable wang {WHY}")
-        self.there("trib-backup tend")  # saves only the files, because no hourly backup is due
+
+    def find(self, counter, phone):
+        return [found["account"] for found in counter.post("cards/search", phone=phone)["accounts"]]
 
     def restore_command(self, key=None):
         return f"{self.credentials} RECOVERY_KEY={shlex.quote(key or self.key)} trib-backup restore {self.target}"
@@ -192,15 +210,20 @@ class LostMachine(InstalledChain):
         self.assertIn("My account", self.visitor.get("/").text)
         self.assertIn(NOTE, str(self.tribctl(f"crm notes {self.accounts[ONLINE_CARD]}", "lin")))
 
-        # The own store's last sale and top-up are lost. The shared card has paid the other store only once.
+        # Only the own store's last top-up is lost.
         self.assertEqual({card: self.balance(card) for card in self.accounts},
-                         {ONLINE_CARD: 30000, SHARED_CARD: 7000, LOST_CARD: 0, "0201": 4000, "0202": 4300})
-        self.assertEqual(re.findall(r"^  (\d{4}) .* (\S+)$", printed, re.M), [("0201", "SPENT-LOST")])
+                         {ONLINE_CARD: 30000, SHARED_CARD: 6500, LOST_CARD: 0, NEW_CARD: 70000, BLOCKED_CARD: 0,
+                          "0201": 4000, "0202": 4300})
+        self.assertEqual(self.find(own, NEW_PHONE), [self.accounts[NEW_CARD]])
+        self.assertIn("card_blocked", own.call("/v1/sales", {"order_no": "B", "card_no": BLOCKED_CARD, "amount": 1})[1])
+        self.assertEqual(self.sql("SELECT is_disabled FROM trib.staff WHERE staff = '7'"), "t")
+        self.assertEqual(re.findall(r"^  (\d{4}) .*  (\S+)  (\S+)  \*+(\d+) .* (\S+)$", printed, re.M),
+                         [("0201", "sale", "15.00", LOST_CARD[-4:], "SPENT-LOST")])
         self.assertEqual(self.chain_loss(), 0)
         self.assertLessEqual({"machine_restored", "quarantined"},
                              {e["kind"] for e in self.tribctl("exception list", "lin")})
 
-        self.pay(own, SHARED_CARD, 6000)
+        self.pay(own, SHARED_CARD, 5500)
         self.pay(own, "0201", 100)
         self.pay(self.counters["0201"], SHARED_CARD, 1000)
         self.assertEqual(self.balance(SHARED_CARD), 0)
@@ -221,6 +244,7 @@ class LostMachine(InstalledChain):
         self.trade(result)
         self.back_up()
         self.trade_on()
+        self.trade_in_last_minute()
         if is_disturbed:
             self.switch("0202", False)
         self.stop_providers()

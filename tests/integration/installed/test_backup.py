@@ -4,28 +4,15 @@ Each class boots one machine. tests/debian has the same scenario with real machi
 
 import json
 import re
-import shutil
-import unittest
 
 import pytest
 
+from backup_case import RESTIC, SETUP, WIPE, BackupCase
 from installed_chain import WHY, Counter, InstalledChain
 from lost_machine import NAME, ONLINE_CARD, PHONE, LostMachine
-from machine import Machine
 
-SETUP = "trib-hq setup --name 南溪 --address 127.0.0.1 --time-zone Asia/Shanghai -o json"
-WIPE = "rm -rf /etc/postgresql/* /var/lib/postgresql/* /etc/tributary /var/{lib,cache}/trib-* /run/trib-backup"
-RESTIC = "restic -q --no-cache -r /srv/backups -p /etc/tributary/backup/key"
 UNDUMPABLE = ("CREATE TABLE trib.zz (); ALTER TABLE trib.zz ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY,"
               ' OWNER TO "trib-hq"')
-
-
-@unittest.skipUnless(shutil.which("restic"), "restic is not installed")
-class BackupCase(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.hq = Machine(cls)
-        cls.hq.run(f"{WIPE} && /usr/after-install")
 
 
 @pytest.mark.extended
@@ -62,7 +49,7 @@ class Lost(BackupCase, LostMachine):
     def interrupt(self):
         self.there("systemctl kill -s KILL restore; systemctl stop restore; true")
 
-    def test_one_command_brings_back_all_but_the_own_stores_last_hour(self):
+    def test_one_command_brings_back_all_but_the_own_stores_last_minute(self):
         self.join_hq()
 
         self.run_scenario(self.json(f"{SETUP} --all-in-one --crm --backup {self.target}"), is_disturbed=True)
@@ -87,19 +74,20 @@ class Twice(BackupCase, InstalledChain):
 
 @pytest.mark.extended
 class Newer(BackupCase, InstalledChain):
-    def test_hq_does_not_wait_for_its_own_store_that_is_newer_than_the_dump(self):
+    def test_an_own_store_that_is_newer_than_the_dump_gets_a_new_host_too(self):
         self.join_hq()
         key = self.json(f"{SETUP} --all-in-one --backup /srv/backups")["recovery_key"]
         self.there("systemctl stop trib-{backup,alerts}.timer")
         self.sql(UNDUMPABLE)
         self.json("trib-hq setup --crm -o json")  # enrols ONLINE
-        self.expect(1, "pg_dump: error", "trib-backup tend")  # and so it saves only the files
+        self.expect(1, "pg_dump: error", "trib-backup tend")  # and so it makes only the minute's copy
         self.there("systemctl -q disable --now trib-{hq,relay,store,online,crm} trib-{backup,alerts}.timer && "
                    f"systemctl stop 'postgresql@*' && {WIPE} && /usr/after-install")
 
         self.there(f"RECOVERY_KEY={key} timeout 300 trib-backup restore /srv/backups")
 
         self.wait_verified()
+        self.assertEqual({s["store"]: s["incarnation"] for s in self.tribctl("store list")}, {"0101": 2, "ONLINE": 2})
         self.assertEqual(self.tribctl("books check --full")["difference"], 0)
 
 

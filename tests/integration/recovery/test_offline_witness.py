@@ -153,6 +153,6 @@ class StoredClaims(RowsCase):
     def test_the_restore_of_a_machine_keeps_them(self):
         self.call("trib.save_recovery", 1, False, 0, "{7}", "{1000}")
 
-        self.call("trib.restore_machine", NOON, 1, "{}")
+        self.call("trib.restore_machine", NOON, 1, "{}", "[]")
 
         self.assertEqual(self.rows("SELECT unreported, pruned_seqs FROM trib.chain"), [([7], [1000])])

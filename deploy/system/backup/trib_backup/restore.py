@@ -1,13 +1,12 @@
 """Brings HQ's machine back from a backup. docs/internals/operation/backup.md has the design.
 
-    check ──> files ──> books ──> HQ and relay ──> wait for the other hosts ──> this machine's stores ──> trib-crm
+    check ──> files ──> books ──> relay and HQ ──> wait for the other hosts ──> this machine's stores ──> trib-crm
 
 The record of an unfinished restore names the backup and the steps that are done. Each step can be repeated, so the same
 command continues after a failure or a power cut.
 """
 
 import contextlib
-import datetime
 import fcntl
 import grp
 import json
@@ -18,13 +17,13 @@ import shutil
 import socket
 import subprocess
 import time
-import zoneinfo
 from pathlib import Path
 
-from . import books, save, services
+from . import books, copies, recent, result, save, services
+from .services import local_time
 from .system import (CACHE_DIR, SETTINGS_DIR, Failure, check_room, is_chinese, is_own_host, read_json, remove, run,
                      say, tr, wait_for, write_file)
-from .target import last_number, of_kind
+from .target import by_age, is_younger, last_number, machine_of, of_kind, value_of
 
 RECORD = SETTINGS_DIR / "restore.json"
 STAGE = CACHE_DIR / "restore"
@@ -41,17 +40,17 @@ KEPT_BY_STORES = ("ca.key", "ca.crt", "issued.crt", "tls.key", "tls.crt", "count
 
 MARK_SQL = """
 SELECT trib.restore_machine(:'at', :'restores',
-    ARRAY(SELECT decode(c, 'hex') FROM json_array_elements_text(:'certificates') c))
+    ARRAY(SELECT decode(c, 'hex') FROM json_array_elements_text(:'certificates') c), :'spooled')
 WHERE NOT EXISTS (
     SELECT FROM trib.exception WHERE kind = 'machine_restored' AND evidence->>'saved_at' = trib.rfc3339(:'at')
 )
 """
 
 HOST_SQL = """
-SELECT json_build_object('store', s.code, 'incarnation', i.incarnation)
+SELECT json_build_object('store', s.code, 'incarnation', i.incarnation, 'is_active', i.state = 'active')
 FROM trib.incarnation i
 JOIN trib.store s USING (store)
-WHERE i.certificate = decode(:'certificate', 'hex') AND i.state = 'active'
+WHERE i.certificate = decode(:'certificate', 'hex')
 """
 
 STORE_SQL = """
@@ -66,46 +65,62 @@ ORDER BY i.incarnation DESC
 LIMIT 1
 """
 
-LAST_ENTRY_SQL = """
-SELECT json_build_array(trib.rfc3339(e.at), split_part(e.order_no, ' ', 1))
-FROM trib.store s
-JOIN trib.incarnation i USING (store)
-CROSS JOIN LATERAL trib.entry_at(i.store, i.incarnation, i.booked_seq) e
-WHERE s.code = :'store' AND i.incarnation = :'incarnation'
-"""
-
-QUARANTINED_SQL = """
-SELECT coalesce(json_agg(json_build_array(s.code, trib.rfc3339(e.at), q.exception, o.no) ORDER BY s.code, q.seq), '[]')
-FROM trib.unbooked q
-JOIN trib.store s ON s.store = q.store
-CROSS JOIN LATERAL trib.entry_at(q.store, q.incarnation, q.seq) e
-CROSS JOIN LATERAL split_part(e.order_no, ' ', 1) AS o(no)
-"""
-
 
 def systemctl(*arguments):
     run("systemctl", *arguments)
 
 
-def local_time(text):
-    """In the chain's time zone, once its configuration is back."""
-    zone = next((s.settings.get("time_zone") for s in services.find_all() if s.kind == "hq"), None)
-    return f"{datetime.datetime.fromisoformat(text).astimezone(zone and zoneinfo.ZoneInfo(zone)):%Y-%m-%d %H:%M %Z}"
-
-
 # ---- checks, before anything is changed ----
 
-def choose_backup(target, snapshots, wanted):
-    backups = [s for s in of_kind(snapshots, "files") if s["id"].startswith(wanted or "")]
+def stage_files(repository, snapshot_id, *options):
+    shutil.rmtree(STAGE, ignore_errors=True)
+    STAGE.mkdir()
+    repository.restore_files(snapshot_id, STAGE, *options)
+
+
+def find_copies(target, snapshots):
+    """The minute's copies whose dump is among `snapshots`, newest first."""
+    try:
+        found = of_kind(target.copies().snapshots(), "files")
+    except Failure as error:
+        say(f"warning: going on without the minute's copies: {error}", f"注意：每分钟的增量副本无法读取，将继续恢复：{error}")
+        return []
+    return [s for s in reversed(by_age(found))
+            if any(dump["id"].startswith(value_of(s, "books")) for dump in snapshots)]
+
+
+def choose_snapshot(target, snapshots, wanted):
+    """Returns the newest backup or readable copy whose id begins with `wanted`, and whether it is a copy."""
+    backups = [s for s in by_age(of_kind(snapshots, "files")) if s["id"].startswith(wanted or "")]
+    for copy in find_copies(target, snapshots):
+        if not copy["id"].startswith(wanted or "") or by_age([*backups, copy])[-1] is not copy:
+            continue
+        for is_last_attempt in (False, True):  # a network may fail once
+            try:
+                stage_files(target.copies(), copy["id"])
+                return copy, True
+            except Failure as error:
+                if is_last_attempt:
+                    at = local_time(copy["time"])
+                    say(f"warning: going on without the copy of {at}, which cannot be read: {error}",
+                        f"注意：{at} 的增量副本无法读取，将跳过它继续恢复：{error}")
+            finally:
+                shutil.rmtree(STAGE, ignore_errors=True)
     if not backups:
         raise Failure(tr(f"{target.location} has no such backup; trib-backup list shows them",
                          f"{target.location} 中没有这样的备份，可用 trib-backup list 查看"))
-    at, number = backups[-1]["time"], backups[-1]["id"][:8]
-    if wanted is None and time.time() - datetime.datetime.fromisoformat(at).timestamp() > OLD_S:
-        raise Failure(tr(f"the newest backup here is from {local_time(at)}. Has the chain changed its target since? "
+    return backups[-1], False
+
+
+def choose_backup(target, snapshots, wanted):
+    """Returns the snapshot to restore, whether it is a copy, and its manifest."""
+    chosen, is_copy = choose_snapshot(target, snapshots, wanted)
+    if wanted is None and not is_younger(chosen, OLD_S):
+        at, number = local_time(chosen["time"]), chosen["id"][:8]
+        raise Failure(tr(f"the newest backup here is from {at}. Has the chain changed its target since? "
                          f"If not, add --backup {number}",
-                         f"这里最新的备份是 {local_time(at)} 的，此后是否更换过备份位置？如果没有，请加上 --backup {number}"))
-    return backups[-1]
+                         f"这里最新的备份是 {at} 的，此后是否更换过备份位置？如果没有，请加上 --backup {number}"))
+    return chosen, is_copy, (target.copies() if is_copy else target).manifest(chosen)
 
 
 def check_version(manifest):
@@ -221,9 +236,21 @@ def end_approvals(hq):
 
 
 def forget_hosts(hq, certificates):
-    """The books cannot fence a lost host that is newer than the dump, so HQ must not wait for it."""
+    """A lost host that is newer than the dump comes back only with the spool, which also has its store's settings."""
     if (hq.data_dir / "certificates").exists():
         hq.write("certificates", "\n".join(c for c in hq.read("certificates").split() if c not in certificates))
+
+
+def stage_backup(target, record):
+    """A copy was readable a moment ago. Of a backup, perhaps only what is newer than the dump is damaged."""
+    if record["is_copy"]:
+        stage_files(target.copies(), record["backup"])
+        return
+    for _ in range(2):  # a network may fail once
+        with contextlib.suppress(Failure):
+            stage_files(target, record["backup"])
+            return
+    stage_files(target, record["backup"], "--exclude", recent.SPOOL_COPY, "--exclude", recent.MEMBERS.name)
 
 
 def restore_files(target, record):
@@ -234,13 +261,15 @@ def restore_files(target, record):
             systemctl("disable", "--now", unit)
     for s in manifest["services"]:
         run("systemd-sysusers", "--inline", f'u {s["user"]} - "Tributary" {s["data_dir"]}')
-    shutil.rmtree(STAGE, ignore_errors=True)
-    STAGE.mkdir()
-    target.restore_files(record["backup"], STAGE)
+    stage_backup(target, record)
     translate_owners(STAGE, manifest)
+    recent.MEMBERS.unlink(missing_ok=True)
     for path, saved_as in manifest["paths"].items():
-        put_back(STAGE / saved_as.lstrip("/"), Path(path))
+        if path != str(recent.MEMBERS) or (STAGE / saved_as.lstrip("/")).exists():
+            put_back(STAGE / saved_as.lstrip("/"), Path(path))
     shutil.rmtree(STAGE)
+    recent.restore_spools()
+    save.keep_newest(target, manifest["books"])
     end_approvals(services.find_hq())
     record["certificates"] = {s.unit: s.certificate() for s in services.find_all()
                               if s.kind == "store" and s.is_enrolled()}
@@ -308,6 +337,7 @@ def restore_books(target, saved, cluster_file):
         need_dump(saved)
         database.create_roles(saved["roles"], saved["owner"])
         target.restore_dump(saved, database, "--no-owner")
+    recent.restore_members(database)
     database.run("tribctl", "--lang", tr("en", "zh"), "db", "migrate", "--postgres", database.postgres)
     if books.is_in_own_cluster(hq):  # a dump has neither the limits of logins nor the rights on the database
         superuser = books.as_superuser("tributary")
@@ -317,17 +347,24 @@ def restore_books(target, saved, cluster_file):
 
 
 def count_restores(record):
-    """This restore, and those since the backup was made. Each has used an epoch, and an incarnation of each store."""
-    return max(1, record["machine"] - record["manifest"]["machine"])
+    """This restore, and those since the dump was made. Each has used an epoch, and an incarnation of each store."""
+    return max(1, record["machine"] - record["manifest"]["books"]["machine"])
+
+
+def find_host(record, unit):
+    return books.of_hq(services.find_hq()).json(HOST_SQL, certificate=record["certificates"][unit])
 
 
 def mark_books(record):
-    """Report the lost hosts to the books, and note which store each of them served."""
-    database = books.of_hq(services.find_hq())
-    record["hosts"] = {unit: database.json(HOST_SQL, certificate=certificate)
-                       for unit, certificate in record["certificates"].items()}
-    database.sql(MARK_SQL, at=record["manifest"]["books"]["at"], restores=str(count_restores(record)),
-                 certificates=json.dumps([*record["certificates"].values()]))
+    """Report the lost hosts to the books, with how far the relay has their journals. Note which store each of them
+    served, and which of them are newer than the dump."""
+    hosts = {unit: find_host(record, unit) for unit in record["certificates"]}
+    record["hosts"] = {unit: host if host and host["is_active"] else None for unit, host in hosts.items()}
+    record["newer"] = [unit for unit, host in hosts.items() if host is None]
+    start(*(relay.unit for relay in recent.find_relays()))
+    books.of_hq(services.find_hq()).sql(
+        MARK_SQL, at=record["manifest"]["books"]["at"], restores=str(count_restores(record)),
+        certificates=json.dumps([*record["certificates"].values()]), spooled=json.dumps(recent.read_spooled()))
 
 
 # ---- services ----
@@ -390,6 +427,8 @@ def enrol(store, issued):
 
 def replace_host(hq, token, store, record):
     """Replace a lost host and release its value. Returns False if this machine no longer serves that store."""
+    if store.unit in record["newer"] and record["hosts"][store.unit] is None:
+        record["hosts"][store.unit] = find_host(record, store.unit)  # the recovery may have brought it back
     host, database = record["hosts"][store.unit], books.of_hq(hq)
     now = host and database.json(STORE_SQL, store=host["store"])
     if not now or now["state"] == "closed" or (now["incarnation"] != host["incarnation"] and "is_issued" not in host):
@@ -441,7 +480,7 @@ def start_others(record):
     for crm in services.find_all():
         if crm.kind == "crm" and crm.is_enrolled():
             start(crm.unit)
-            if all(record["hosts"].values()):
+            if all(record["hosts"].values()) and not record["newer"]:
                 wait_for(crm.unit, lambda crm=crm: is_ready(crm))
             else:  # an unfinished restore would prevent all backups
                 say(f"warning: {crm.unit} may be newer than these books; see journalctl -u {crm.unit}",
@@ -470,54 +509,6 @@ def is_ready(service):
     return False
 
 
-# ---- the result ----
-
-def print_result(hq, record, stores):
-    manifest = record["manifest"]
-    files_at = local_time(manifest["at"])
-    at = local_time(manifest["books"]["at"]) if record["has_dump"] else tr("the last commit", "最后一次提交")
-    print(tr("\nHQ is restored. Keep the old machine switched off.", "\n总部已恢复。请勿再开启原来的机器。"))
-    for code, manager_code in stores:
-        if manager_code is not None:
-            print(tr(f"\nStore           {code}\nManager's code  {manager_code}\n"
-                     "Enter the code at the counter, and choose a PIN. Then set the staff's PINs, and pair other "
-                     "tills again.",
-                     f"\n门店      {code}\n店长码    {manager_code}\n"
-                     "请在收银端输入店长码并设置密码，再为员工设置密码，并重新配对其他收银机。"))
-    print(tr("\nThis cannot come back:", "\n以下内容无法恢复："))
-    for host in filter(None, record["hosts"].values()):
-        last = books.of_hq(hq).json(LAST_ENTRY_SQL, store=host["store"], incarnation=str(host["incarnation"]))
-        since = " ".join(filter(None, [local_time(last[0]), last[1]])) if last else tr("none", "无")
-        print(tr(f"* What the store {host['store']} did after its last booked entry ({since}).",
-                 f"* 门店 {host['store']} 最后一条已入账流水（{since}）之后的操作。"))
-    if stores:
-        print(tr("  Customers have again what they spent there, or were refunded. From the receipts, enter again\n"
-                 "  the later cards, top-ups, blocks and refunds, without paying anything out a second time.",
-                 "  顾客此后在该店消费或已退款的金额会回到卡内。请凭小票补录此后的开卡、充值、挂失和退款，\n"
-                 "  补录退款时不要再次付款。"))
-    if any(s["kind"] == "crm" for s in manifest["services"]):
-        print(tr(f"* Online payments and refunds after {files_at}. Match the gateways' bills with\n"
-                 "  tribctl channel match; tribctl channel list then shows them. Refund a lost payment at the\n"
-                 "  gateway. Repeat a lost refund with tribctl crm refund; the gateway does not pay twice.",
-                 f"* {files_at} 之后的线上支付及退款。请用 tribctl channel match 导入支付渠道的账单，\n"
-                 "  tribctl channel list 会列出这些记录。丢失的支付请在支付渠道的商户平台退款；\n"
-                 "  丢失的退款请用 tribctl crm refund 重做，不会重复付款。"))
-    print(tr(f"* What users did after {at}, such as notes and proposals. All permits have ended.\n"
-             f"* Changes of users, and opt-outs, after {files_at}.\n"
-             "* PostgreSQL's own settings, and Barman: set them up again if you had changed them.",
-             f"* 用户在 {at} 之后的操作，如备注和申请。所有已批准的许可均已失效。\n"
-             f"* {files_at} 之后的用户变更和会员退订。\n"
-             "* PostgreSQL 自身的配置和 Barman；如有改动，请重新配置。"))
-    quarantined = books.of_hq(hq).json(QUARANTINED_SQL)
-    if quarantined:
-        print(tr("\nThese entries are quarantined, usually because they spent a lost top-up. Write them off in the\n"
-                 "console, under Exceptions, and take their amounts off the cards once the top-ups are back:",
-                 "\n以下流水已被隔离，通常是因为用到了已丢失的充值。请在管理后台的“异常”中核销，\n"
-                 "并在补录充值后从卡内扣除相应金额："))
-        for store, made_at, exception, order_no in quarantined:
-            print(f"  {store}  {local_time(made_at)}  {tr('exception', '异常')} {exception}  {order_no or ''}")
-
-
 # ---- the command ----
 
 def keep(record):
@@ -528,8 +519,7 @@ def begin(target, args, is_again):
     """Check all that can be checked, and write the record. With is_again, the files and books that this machine has are
     those of an unfinished restore."""
     snapshots = target.snapshots()
-    backup = choose_backup(target, snapshots, args.backup)
-    manifest = target.manifest(backup)
+    backup, is_copy, manifest = choose_backup(target, snapshots, args.backup)
     check_version(manifest)
     check_packages(manifest)
     if not is_again:
@@ -539,8 +529,9 @@ def begin(target, args, is_again):
     check_address(manifest)
     if is_again and args.cluster is None and "tributary" in list_databases():
         books.as_superuser("postgres").sql("DROP DATABASE tributary WITH (FORCE)")
-    keep({"backup": backup["id"], "manifest": manifest, "cluster": args.cluster and str(args.cluster), "done": [],
-          "machine": last_number(snapshots, "machine") + 1,
+    keep({"backup": backup["id"], "is_copy": is_copy, "manifest": manifest, "done": [],
+          "cluster": args.cluster and str(args.cluster),
+          "machine": max(last_number(snapshots, "machine"), machine_of(backup)) + 1,
           "books": "dump" if manifest["books"]["snapshot"] else "barman"})
     return read_json(RECORD)
 
@@ -586,22 +577,23 @@ def take_steps(target, record, args):
             keep(record)
     hq = services.find_hq()
     with command_token(hq) as token:
-        start(hq.unit, *(s.unit for s in services.find_all() if s.kind == "relay" and s.is_enrolled()))
+        start(hq.unit)
         wait_for_hosts(hq, token, not args.no_wait)
         stores = [restore_store(hq, token, s, record) for s in services.find_all() if s.unit in record["hosts"]]
     start_others(record)
     try:
-        save.save(target, hq)
+        with copies.meanwhile(target, hq):
+            save.save(target, hq)
     except Failure as error:
         say(f"warning: the first new backup has failed: {error}", f"注意：恢复后的第一次备份失败：{error}")
-    print_result(hq, record, [*filter(None, stores)])
+    result.print_result(hq, record, [*filter(None, stores)])
     RECORD.unlink()
 
 
 def restore_books_only(target, args):
     """The machine has kept its journals and its spool, so HQ's ordinary recovery gets back all newer entries."""
     hq, record = services.find_hq(), SETTINGS_DIR / "restore-books.json"
-    manifest = target.manifest(choose_backup(target, target.snapshots(), args.backup))
+    manifest = choose_backup(target, target.snapshots(), args.backup)[2]
     check_version(manifest)
     if not record.exists():
         if books.is_in_own_cluster(hq):
@@ -619,3 +611,28 @@ def restore_books_only(target, args):
     systemctl("start", *units)
     print(tr("The books are restored. HQ now gets the newer entries from relays and stores; tribctl doctor shows that.",
              "账目已恢复。总部正从中继和门店取回更新的流水，可用 tribctl doctor 查看进度。"))
+
+
+def continue_put_back(target):
+    """Prepare a machine that was put back to go on from its older state. From its newest backup it gets the records
+    that no restore may undo, among them the certificates of all nodes. HQ begins an epoch that was never used, and so
+    waits for these nodes, and repeats no number."""
+    hq, epoch = services.find_hq(), 0
+    try:
+        snapshot, is_copy = choose_snapshot(target, target.snapshots(), None)
+        repository = target.copies() if is_copy else target
+        epoch = repository.manifest(snapshot)["books"]["epoch"]
+        stage_files(repository, snapshot["id"], *(f"--include={name}" for name in copies.URGENT))
+        for service in services.find_all():
+            for saved in (STAGE / service.data_dir.resolve().relative_to("/") / name for name in copies.URGENT):
+                if saved.is_file() and not saved.is_symlink():
+                    service.write(saved.name, saved.read_text("utf-8", "replace"))
+        shutil.rmtree(STAGE)
+    except Failure as error:
+        say(f"warning: going on without the newer users, opt-outs and certificates: {error}",
+            f"注意：较新的用户、退订记录和证书无法读取，将继续：{error}")
+    end_approvals(hq)
+    os.sync()
+    database = books.of_hq(hq)
+    database.sql(MARK_SQL, at=read_json(save.STOPPED)["put_back_from"], certificates="[]", spooled="[]",
+                 restores=str(max(1, epoch + 1 - database.json("SELECT hq_epoch FROM trib.chain"))))

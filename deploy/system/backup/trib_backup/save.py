@@ -7,17 +7,23 @@ import json
 import os
 import pwd
 import subprocess
-import time
+import threading
 from pathlib import Path
 
-from . import books, services
-from .system import CONFIG_DIR, SETTINGS_DIR, Failure, run, tr, write_file
-from .target import DUMP, MANIFEST, Incomplete, NoSpace, last_number, of_kind, value_of
+from . import books, recent, services
+from .system import CONFIG_DIR, RUN_DIR, SETTINGS_DIR, Failure, read_json, run, tr, write_file
+from .target import (DUMP, MANIFEST, PATIENCE_S, Incomplete, NoBackups, NoSpace, is_younger, last_number, of_kind,
+                     value_of)
 
 KEEP = ("--keep-hourly", "48", "--keep-daily", "35")
 KEEP_S = 35 * 86400
 KEEP_MANUAL = 5
 STOPPED = SETTINGS_DIR / "stopped.json"
+NEWEST = SETTINGS_DIR / "newest.json"  # the target of the last dump, and the books' part of its manifest
+NUMBER = SETTINGS_DIR / "number"  # of this machine's last backup or copy; written before that is made
+CHECKED = RUN_DIR / "checked"  # since the boot, the target has shown that this machine was not put back
+CLONED = SETTINGS_DIR / "cloned"  # the machine's number, once it has seen a clone's backup while it ran
+FILES_LOCK = threading.RLock()  # a backup and a copy write the same files
 NOTICE = Path("/etc/motd.d/tributary")  # shown at each login
 FILE_MAX = "1G"  # no file of ours is that large, and a service that was broken into must not fill the target
 ATTEMPTS = 3  # a daemon may remove a file while restic reads its folder
@@ -26,17 +32,14 @@ ATTEMPTS = 3  # a daemon may remove a file while restic reads its folder
 OTHER_PATHS = ("etc/credstore/trib-*", "etc/systemd/system/trib-*.d", "var/lib/trib-repository",
                "etc/systemd/system/caddy.service.d/tributary.conf")
 
-# A restored journal would spend its value a second time, and the stores send again what a spool had. The other files
+# A restored journal would spend its value a second time, and a spool is saved as a copy (recent.py). The other files
 # belong to a running process or command.
 LEFT_OUT = ("journal.*", "spool.db*", "proof.db*", "ballast", "lock", "endpoints.json", "setup.token", "restore.token",
             ".*.new")
 
-# A restore must not undo what these files of the data folders record, so each change of them is saved at once.
-URGENT = ("users", "opt-outs", "revoked", "approvals", "payments", "certificates")
-
 FACTS_SQL = """
 SELECT json_build_object('at', trib.rfc3339(now()), 'bytes', pg_database_size(current_database()),
-    'owner', current_user, 'postgresql', current_setting('server_version_num')::int / 10000)
+    'epoch', hq_epoch, 'owner', current_user, 'postgresql', current_setting('server_version_num')::int / 10000)
 FROM trib.chain
 """
 
@@ -47,17 +50,16 @@ WHERE tool = 'restic'
 """
 
 
+class PutBack(Failure):
+    """The target has newer backups of this machine than the machine has made."""
+
+
 def version():
     return run("trib-hq", "--version").split()[1]
 
 
-def urgent_changes():
-    """A value that differs after one of the URGENT files has changed."""
-    changes = []
-    for path in (s.data_dir / name for s in services.find_all() for name in URGENT):
-        with contextlib.suppress(OSError):
-            changes.append([str(path), path.lstat().st_mtime_ns, path.lstat().st_size])
-    return changes
+def read_boot_id():
+    return Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip()
 
 
 def read_roster_version(hq):
@@ -70,7 +72,7 @@ def read_roster_version(hq):
 def find_paths(data_dirs):
     """{path: where its contents are}. restic would save a link, and not what the link leads to."""
     paths = [*(path for path in CONFIG_DIR.iterdir() if path != SETTINGS_DIR and path.name != "setup.json"),
-             *data_dirs, *(path for pattern in OTHER_PATHS for path in Path("/").glob(pattern))]
+             *data_dirs, recent.MEMBERS, *(path for pattern in OTHER_PATHS for path in Path("/").glob(pattern))]
     return {str(path): str(path.resolve()) for path in paths if path.exists()}
 
 
@@ -87,7 +89,8 @@ def save_books(target, hq):
     if facts is None:  # such a dump would push the last good one out
         raise Failure(tr("the database has no books; run: trib-backup restore --books-only",
                          "数据库中没有账目，请执行：trib-backup restore --books-only"))
-    saved = {**facts, "roles": books.read_roles(hq), "archive_login": books.read_archive_login(hq), "snapshot": None}
+    saved = {**facts, "roles": books.read_roles(hq), "archive_login": books.read_archive_login(hq), "snapshot": None,
+             "machine": target.machine, "cut": recent.read_cut(hq)}
     if target.books == "dump":
         # restic compresses, and stores only once what the dumps have in common.
         with database.program("pg_dump", "--format=custom", "--compress=0", "--lock-wait-timeout=10min",
@@ -96,25 +99,43 @@ def save_books(target, hq):
     return saved
 
 
-def save_files(target, number, saved_books, *more_tags):
-    """Make the snapshot that completes a backup. Returns its id."""
+def keep_newest(target, saved_books):
+    """From now on, the minute's copies continue this dump."""
+    write_file(NEWEST, json.dumps({"location": target.location, "books": saved_books}))
+
+
+def read_newest(target):
+    """What keep_newest() was given for this target, or None."""
+    newest = read_json(NEWEST)
+    return newest["books"] if newest is not None and newest["location"] == target.location else None
+
+
+def take_number(above=0):
+    number = max(read_json(NUMBER) or 0, above) + 1
+    write_file(NUMBER, number)
+    return number
+
+
+def save_files(target, saved_books, number, *more_tags, timeout=None):
+    """Make the snapshot that completes a backup, or a copy. Hold FILES_LOCK. Returns its id."""
     enrolled = [s for s in services.find_all() if s.is_enrolled()]
     data_dirs = [s.data_dir.resolve() for s in services.find_all()]
     paths = find_paths(s.data_dir for s in services.find_all())
     write_file(MANIFEST, json.dumps({
         "version": version(), "at": datetime.datetime.now().astimezone().isoformat(), "books": saved_books,
         "endpoint": services.chain_endpoint(), "paths": paths, "units": enabled_units(),
-        "machine": target.machine, "is_in_own_cluster": books.is_in_own_cluster(services.find_hq()),
+        "is_in_own_cluster": books.is_in_own_cluster(services.find_hq()),
         "services": [{"kind": s.kind, "user": s.user, "data_dir": str(s.data_dir)} for s in enrolled],
         "users": {p.pw_uid: p.pw_name for p in pwd.getpwall()},
         "groups": {g.gr_gid: g.gr_name for g in grp.getgrall()}}))
-    tags = ["files", f"no={number}", f"books={saved_books['snapshot'] or ''}", f"machine={target.machine}", *more_tags]
+    tags = ["files", f"no={number}", f"books={saved_books['snapshot'] or ''}", f"machine={target.machine}",
+            f"boot={read_boot_id()}", *more_tags]
     arguments = [MANIFEST, *paths.values(), f"--exclude-larger-than={FILE_MAX}",
                  *(f"--exclude={folder}/**/{name}" for folder in data_dirs for name in LEFT_OUT)]
     for _ in range(ATTEMPTS - 1):
         with contextlib.suppress(Incomplete):
-            return target.back_up(tags, *arguments)
-    return target.back_up(tags, *arguments)
+            return target.back_up(tags, *arguments, timeout=timeout)
+    return target.back_up(tags, *arguments, timeout=timeout)
 
 
 def check_not_replaced(target, snapshots):
@@ -126,13 +147,58 @@ def check_not_replaced(target, snapshots):
                          "请将其清空，再在本机执行 trib-backup setup --take-over"))
 
 
+def check_not_put_back(target, snapshots):
+    """Raise PutBack if one of these backups or copies has this machine's number, but the machine has never made it. A
+    snapshot of the machine was then put back, or a clone of it runs. A clone must not stop a chain in the middle of a
+    day, so the services are stopped only if the newer backup is from before this boot, or from this very boot."""
+    newer = [s for s in of_kind(snapshots, "files")
+             if value_of(s, "machine") == str(target.machine) and int(value_of(s, "no")) > (read_json(NUMBER) or 0)]
+    if not newer:
+        return
+    at = services.local_time(newer[-1]["time"])
+    if read_json(CLONED) == target.machine or (CHECKED.exists() and value_of(newer[-1], "boot") != read_boot_id()):
+        write_file(CLONED, target.machine)
+        raise PutBack(tr(f"a clone of this machine has made a backup at {at}. Switch the clone off, and run here: "
+                         "trib-backup setup --take-over",
+                         f"本机的一台克隆机于 {at} 写入了备份。请关闭克隆机，再在本机执行 trib-backup setup --take-over"))
+    error = PutBack(tr(f"this machine was put back to an older state: its backups go up to {at}. To lose nothing, run "
+                       "trib-backup restore on a new machine. To go on here, without what this machine's own stores "
+                       "have done since, run: trib-backup setup --take-over",
+                       f"本机已被回滚到较早的状态，而备份中的数据截至 {at}。如要保留全部数据，请在新机器上执行 "
+                       "trib-backup restore；如要放弃本机门店此后的数据、继续使用本机，请执行 trib-backup setup --take-over"))
+    stop_services(error, put_back_from=newer[-1]["time"])
+    raise error
+
+
+def check_copies(target, timeout=PATIENCE_S):
+    """check_not_put_back() for the minute's copies, which it returns."""
+    snapshots = target.copies().snapshots(timeout)
+    check_not_put_back(target, snapshots)
+    CHECKED.touch()
+    return snapshots
+
+
+def check_machine(target, snapshots, timeout=PATIENCE_S):
+    """Raise PutBack, or fail if this machine was replaced. Returns False if the copies have no repository. If they
+    cannot be read, the next copy fails, but no backup does."""
+    has_copies = True
+    check_not_put_back(target, snapshots)
+    try:
+        check_copies(target, timeout)
+    except PutBack:
+        raise
+    except Failure as error:
+        has_copies = not isinstance(error, NoBackups)
+    check_not_replaced(target, snapshots)  # a machine that is put back twice was also replaced, by itself
+    return has_copies
+
+
 def find_special(target, snapshots):
     """The numbers of the backups that a later one of the same hour must not replace: the last ones of lost machines,
     and the newest manual ones. They too end after KEEP_S, so that an erasure reaches all backups."""
-    recent = [s for s in of_kind(snapshots, "files")
-              if time.time() - datetime.datetime.fromisoformat(s["time"]).timestamp() < KEEP_S]
-    last = {value_of(s, "machine"): s for s in recent if value_of(s, "machine") not in (None, str(target.machine))}
-    return [value_of(s, "no") for s in [*last.values(), *of_kind(recent, "manual")[-KEEP_MANUAL:]]]
+    young = [s for s in of_kind(snapshots, "files") if is_younger(s, KEEP_S)]
+    last = {value_of(s, "machine"): s for s in young if value_of(s, "machine") not in (None, str(target.machine))}
+    return [value_of(s, "no") for s in [*last.values(), *of_kind(young, "manual")[-KEEP_MANUAL:]]]
 
 
 def remove_old(target, snapshots, newest):
@@ -161,13 +227,19 @@ def reporting(hq, change):
 def make_backup(target, hq, *tags, frees_space=False):
     """Save the books, and then the files, whose records must not be older than the books. Returns the backup's id."""
     snapshots = target.snapshots()
-    check_not_replaced(target, snapshots)
+    if not check_machine(target, snapshots):
+        with contextlib.suppress(Failure):
+            target.copies().create()
     target.restic("unlock")  # only of processes that have ended
     if last_number(snapshots, "machine") < target.machine:  # the target is new, or was full at the restore
         target.claim(target.machine)
     saved_books = save_books(target, hq)
-    number = last_number(snapshots, "files") + 1
-    made = save_files(target, number, saved_books, *tags)
+    with FILES_LOCK:
+        # If this backup fails, a copy of the dump before may have to use these files. The next copy reports a failure.
+        recent.write(hq, recent.earlier_cut(saved_books["cut"], (read_newest(target) or saved_books)["cut"]))
+        number = take_number(last_number(snapshots, "files"))
+        made = save_files(target, saved_books, number, *tags)
+        keep_newest(target, saved_books)
     remove_old(target, snapshots, number)
     if frees_space:
         target.restic("prune")
@@ -186,22 +258,14 @@ def save(target, hq, *tags, frees_space=False):
             return make_backup(target, hq, *tags)
 
 
-def save_urgent(target, hq):
-    """Save the files again, for the newest dump. This needs no database."""
-    with reporting(hq, "save_error = :'error'"):
-        snapshots = target.snapshots()
-        check_not_replaced(target, snapshots)
-        newest = of_kind(snapshots, "files")[-1:]
-        if not newest:
-            raise Failure(tr(f"{target.location} has no backups", f"{target.location} 中没有备份"))
-        save_files(target, last_number(snapshots, "files") + 1, target.manifest(newest[0])["books"])
-
-
-def stop_services(why):
-    """Keep the services of a replaced machine from running, also after the next boot."""
+def stop_services(why, put_back_from=None):
+    """Keep the services of a machine that was replaced or put back from running, also after the next boot."""
     units = [f"{s.unit}.service" for s in services.find_all()]
-    timers = [unit for unit in enabled_units() if unit.endswith(".timer")]
-    write_file(STOPPED, json.dumps({"units": units, "timers": timers}))
+    # A timer that is masked already no longer counts as enabled.
+    before = read_json(STOPPED) or {}
+    timers = before.get("timers") or [unit for unit in enabled_units() if unit.endswith(".timer")]
+    write_file(STOPPED, json.dumps({"units": units, "timers": timers,
+                                    "put_back_from": put_back_from or before.get("put_back_from")}))
     run("systemctl", "mask", "--now", "--no-block", *units, *timers)
     NOTICE.parent.mkdir(exist_ok=True)
     NOTICE.write_text(f"Tributary: {why}\n", "utf-8")

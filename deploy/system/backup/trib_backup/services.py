@@ -1,11 +1,15 @@
 """The daemons of this machine: their configuration, their data folders and their APIs."""
 
 import configparser
+import contextlib
+import datetime
+import http.client
 import json
 import os
 import urllib.error
 import urllib.parse
 import urllib.request
+import zoneinfo
 from pathlib import Path
 
 from .system import CONFIG_DIR, Failure, is_chinese, run, tr
@@ -13,6 +17,9 @@ from .system import CONFIG_DIR, Failure, is_chinese, run, tr
 # By section: the default of http_listen, and the file that a daemon has once it belongs to a chain.
 KINDS = {"hq": ("127.0.0.1:7403", "has-books"), "relay": ("127.0.0.1:5613", "certificate.bin"),
          "store": ("127.0.0.1:7311", "certificate.bin"), "crm": ("127.0.0.1:7406", "hq.token")}
+
+# What reading a daemon's answer may raise, if somebody has taken that daemon over.
+MALFORMED = (ValueError, KeyError, TypeError, http.client.HTTPException)
 
 
 class Service:
@@ -34,7 +41,7 @@ class Service:
     # Root uses a service's files only with that service's rights, because the service could put a link there.
 
     def read(self, name):
-        return run("cat", self.data_dir / name, user=self.user)
+        return run("timeout", "10", "cat", self.data_dir / name, user=self.user)  # it could be a pipe
 
     def write(self, name, text):
         run("sh", "-c", 'cat >"$0.new" && sync "$0.new" && mv "$0.new" "$0" && sync "${0%/*}"', self.data_dir / name,
@@ -53,9 +60,11 @@ class Service:
             with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as answer:
                 return json.load(answer)
         except urllib.error.HTTPError as refusal:
-            message = json.load(refusal).get("error", {}).get("message", {}).get("zh" if is_chinese() else "en")
-            raise Failure(f"{self.unit}: {path}: {message or refusal.code}") from None
-        except OSError as error:
+            message = refusal.code
+            with contextlib.suppress(*MALFORMED):
+                message = json.load(refusal)["error"]["message"]["zh" if is_chinese() else "en"]
+            raise Failure(f"{self.unit}: {path}: {message}") from None
+        except (OSError, *MALFORMED) as error:
             raise Failure(tr(f"{self.unit} does not answer: {error}", f"{self.unit} 没有应答：{error}")) from None
 
     def poll(self, path):
@@ -85,6 +94,12 @@ def find_hq():
         raise Failure(tr("this machine has no HQ. For a new chain run trib-hq setup; after a loss, trib-backup restore",
                          "本机没有总部。新建连锁请执行 trib-hq setup；主机丢失后请执行 trib-backup restore"))
     return hq
+
+
+def local_time(text):
+    """In the chain's time zone, once its configuration is back."""
+    zone = next((s.settings.get("time_zone") for s in find_all() if s.kind == "hq"), None)
+    return f"{datetime.datetime.fromisoformat(text).astimezone(zone and zoneinfo.ZoneInfo(zone)):%Y-%m-%d %H:%M %Z}"
 
 
 def split_endpoint(endpoint):

@@ -4,18 +4,22 @@ The first tag of a snapshot says what it is:
 
     books     a dump. It counts only once a `files` snapshot names it, which is made after pg_dump has succeeded
     files     a backup: configuration, data folders and the manifest. `no=` counts these, and `books=` names the dump.
-              `machine=` is the machine's number, and `manual` marks one of `trib-backup save`
+              `machine=` is the machine's number, `boot=` its boot's id, and `manual` marks one of `trib-backup save`
     machine   written by each restore. `no=` counts the machines, so a replaced one can find out that it is replaced
 
-Snapshots are ordered by their numbers, because a clock may have been wrong.
+The folder `copies` in it is a second repository. Its snapshots are the minute's copies, which are tagged and counted
+like the backups. Snapshots are ordered by their numbers, because a clock may have been wrong.
 """
 
+import contextlib
+import datetime
 import json
 import re
 import secrets
 import shlex
 import subprocess
 import tempfile
+import time
 import urllib.parse
 from pathlib import Path
 
@@ -44,6 +48,10 @@ class NoBackups(Failure):
 
 class NoSpace(Failure):
     """A disk is full, usually the target's."""
+
+
+class Locked(Failure):
+    """Another restic uses the repository, or was killed while it did."""
 
 
 class Incomplete(Failure):
@@ -99,6 +107,19 @@ def of_kind(snapshots, kind):
     return sorted((s for s in snapshots if kind in s["tags"]), key=lambda s: (int(value_of(s, "no") or 0), s["time"]))
 
 
+def machine_of(snapshot):
+    return int(value_of(snapshot, "machine") or 0)
+
+
+def by_age(snapshots):
+    """Backups and copies, oldest first. A replaced machine may have gone on writing, so the machine counts first."""
+    return sorted(snapshots, key=lambda s: (machine_of(s), int(value_of(s, "no"))))
+
+
+def is_younger(snapshot, seconds):
+    return time.time() - datetime.datetime.fromisoformat(snapshot["time"]).timestamp() < seconds
+
+
 def last_number(snapshots, kind):
     return max((int(value_of(s, "no")) for s in of_kind(snapshots, kind)), default=0)
 
@@ -121,6 +142,10 @@ class Target:
         write_file(KEY, self.key)
         write_file(SETTINGS, json.dumps({"location": self.location, "credentials": self.credentials,
                                          "machine": self.machine, "books": self.books}, indent=1))
+
+    def copies(self):
+        """The repository of the minute's copies."""
+        return Target(f"{self.location.rstrip('/')}/copies", self.credentials, self.key, self.machine, self.books)
 
     def is_local(self):
         if self.kind != "folder":
@@ -168,6 +193,8 @@ class Target:
                               f"恢复密钥打不开 {self.location} 中的备份"))
         if "no space left" in errors.lower():
             return NoSpace(tr(f"no space is left for the backup: {detail}", f"没有足够的空间保存备份：{detail}"))
+        if "already locked" in errors:
+            return Locked(f"{self.location}: {detail}")
         for pattern, *cause in CAUSES:
             if re.search(pattern, errors):
                 detail = tr(*cause)
@@ -197,14 +224,16 @@ class Target:
     def claim(self, number):
         """Record that this machine has replaced all earlier ones. A dead machine may have left its locks."""
         self.restic("unlock", "--remove-all", timeout=PATIENCE_S)
+        with contextlib.suppress(Failure):  # the next copy reports it
+            self.copies().restic("unlock", "--remove-all", timeout=PATIENCE_S)
         write_file(RUN_DIR / "machine", str(number))
         self.back_up(["machine", f"no={number}"], RUN_DIR / "machine", timeout=PATIENCE_S)
 
     def manifest(self, snapshot):
         return json.loads(self.restic("dump", "--no-lock", snapshot["id"], MANIFEST, timeout=PATIENCE_S).stdout)
 
-    def restore_files(self, snapshot_id, folder):
-        self.restic("restore", "--no-lock", "--verify", snapshot_id, "--target", folder)
+    def restore_files(self, snapshot_id, folder, *options):
+        self.restic("restore", "--no-lock", "--verify", snapshot_id, "--target", folder, *options)
 
     def restore_dump(self, books, database, *options):
         """Load a dump into an empty database, in one transaction. `books` is that part of a manifest."""
