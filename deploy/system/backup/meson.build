@@ -5,7 +5,7 @@ foreach name : ['barman', 'books', 'copies', 'recent', 'restore', 'result', 'sav
     'services', 'system', 'target', 'trial']
   install_data('trib_backup' / name + '.py', install_dir: module_dir)
 endforeach
-install_data('trib_backup/askpass', install_dir: module_dir, install_mode: 'rwxr-xr-x')
+install_data('trib_backup/askpass', 'trib_backup/sign-repository', install_dir: module_dir, install_mode: 'rwxr-xr-x')
 unit_dir = get_option('prefix') / 'lib/systemd/system'
 foreach name : ['trib-backup', 'trib-backup-guard', 'trib-barman', 'trib-barman-tend']
   configure_file(input: name + '.service.in', output: name + '.service', configuration: units, install_dir: unit_dir)

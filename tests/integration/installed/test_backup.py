@@ -4,6 +4,8 @@ Each class boots one machine. tests/debian has the same scenario with real machi
 
 import json
 import re
+import shutil
+import unittest
 
 import pytest
 
@@ -11,6 +13,7 @@ from backup_case import RESTIC, SETUP, WIPE, BackupCase
 from installed_chain import WHY, Counter, InstalledChain
 from lost_machine import NAME, ONLINE_CARD, PHONE, LostMachine
 
+REPOSITORY = "/var/lib/trib-repository"
 UNDUMPABLE = ("CREATE TABLE trib.zz (); ALTER TABLE trib.zz ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY,"
               ' OWNER TO "trib-hq"')
 
@@ -70,6 +73,35 @@ class Twice(BackupCase, InstalledChain):
         self.assertEqual(self.sql("SELECT hq_epoch FROM trib.chain"), "3")
         self.assertEqual([(s["incarnation"], s["state"]) for s in self.tribctl("store list")], [(3, "online")])
         self.assertEqual(self.tribctl("books check --full")["difference"], 0)
+
+
+@pytest.mark.extended
+@unittest.skipUnless(shutil.which("apt-ftparchive"), "apt-utils is not installed")
+class Packages(BackupCase, InstalledChain):
+    def add_package(self, suite):
+        """As `deploy/package --install` does on a machine with that Debian, which has no repository yet."""
+        self.there(f"""set -e; cd $(mktemp -d); umask 022; export GNUPGHOME=/etc/tributary/gnupg
+            mkdir -p p/DEBIAN {REPOSITORY}/pool/{suite}; install -d -m 700 $GNUPGHOME
+            printf 'Package: tributary-{suite}\\nVersion: 1\\nArchitecture: all\\nMaintainer: a\\nDescription: a\\n' \\
+                >p/DEBIAN/control
+            dpkg-deb -b p {REPOSITORY}/pool/{suite}
+            gpg -q --batch --passphrase '' --quick-generate-key {suite} ed25519 sign never
+            gpg --export >{REPOSITORY}/tributary.gpg
+            $(dirname $(which trib-backup))/../share/tributary/trib_backup/sign-repository {REPOSITORY} {suite}""")
+
+    def test_a_new_machine_keeps_its_own_packages_and_signs_them_with_the_restored_key(self):
+        self.join_hq()
+        self.add_package("bookworm")
+        key = self.json(f"{SETUP} --backup /srv/backups")["recovery_key"]
+        self.there(f"cp {REPOSITORY}/tributary.gpg /srv/trusted.gpg; systemctl -q disable --now trib-hq "
+                   f"trib-{{backup,alerts}}.timer && systemctl stop 'postgresql@*' && {WIPE} && /usr/after-install")
+        self.add_package("trixie")
+
+        self.there(f"RECOVERY_KEY={key} trib-backup restore /srv/backups")
+
+        self.there("rm -rf /etc/apt/sources.list* && for suite in bookworm trixie; do echo "
+                   f"deb [signed-by=/srv/trusted.gpg] file:{REPOSITORY} $suite main; done >/etc/apt/sources.list")
+        self.there("apt-get -q --error-on=any update && cd /run && apt-get -q download tributary-{bookworm,trixie}")
 
 
 @pytest.mark.extended

@@ -21,13 +21,14 @@ from pathlib import Path
 
 from . import books, copies, recent, result, save, services
 from .services import local_time
-from .system import (CACHE_DIR, SETTINGS_DIR, Failure, check_room, is_chinese, is_own_host, read_json, remove, run,
-                     say, tr, wait_for, write_file)
+from .system import (CACHE_DIR, CONFIG_DIR, SETTINGS_DIR, Failure, check_room, is_chinese, is_own_host, read_json,
+                     remove, run, say, tr, wait_for, write_file)
 from .target import by_age, is_younger, last_number, machine_of, of_kind, value_of
 
 RECORD = SETTINGS_DIR / "restore.json"
 STAGE = CACHE_DIR / "restore"
 DATABASE_DIR = Path("/var/lib/postgresql")
+APT_REPOSITORY = Path("/var/lib/trib-repository")
 RESERVE_BYTES = 400 << 20
 TOKEN_FILE = "restore.token"
 REASON = {"reason": "trib-backup restore"}
@@ -221,12 +222,27 @@ def translate_owners(folder, manifest):
 
 
 def put_back(source, path):
-    """Replace a file, or the contents of a folder, which may be a mount point."""
+    """Replace a file, or the contents of a folder, which may be a mount point. The apt repository keeps the packages
+    that the backup lacks, because this machine may have another Debian or a later version."""
     if not path.parent.exists():
         run("install", "-d", "-m", "700" if path.parent.name == "credstore" else "755", path.parent)
-    for old in path.iterdir() if path.is_dir() else [path]:
+    for old in [] if path == APT_REPOSITORY else path.iterdir() if path.is_dir() else [path]:
         remove(old)
     run("cp", "-aT", source, path.resolve())
+
+
+def sign_packages():
+    """Sign the joined repository with the restored key, which the chain's hosts trust. Without apt-ftparchive this
+    machine has made no repository of its own."""
+    suites = [pool.name for pool in APT_REPOSITORY.glob("pool/*")]
+    if not suites or shutil.which("apt-ftparchive") is None:
+        return
+    try:
+        run(Path(__file__).with_name("sign-repository"), APT_REPOSITORY, *suites,
+            env={"GNUPGHOME": str(CONFIG_DIR / "gnupg")})
+    except Failure as error:  # the chain works without it
+        say(f"warning: {APT_REPOSITORY} is not signed anew, so apt may fail: {error}",
+            f"注意：{APT_REPOSITORY} 未能重新签名，apt 可能会报错：{error}")
 
 
 def end_approvals(hq):
@@ -268,6 +284,7 @@ def restore_files(target, record):
         if path != str(recent.MEMBERS) or (STAGE / saved_as.lstrip("/")).exists():
             put_back(STAGE / saved_as.lstrip("/"), Path(path))
     shutil.rmtree(STAGE)
+    sign_packages()
     recent.restore_spools()
     save.keep_newest(target, manifest["books"])
     end_approvals(services.find_hq())
