@@ -2,74 +2,19 @@
 
 Each class boots one machine. test_backup.py restores a chain from such a copy."""
 
-import json
-import re
-import uuid
-
 import pytest
 
-from backup_case import RESTIC, SETUP, WIPE, BackupCase
+from backup_case import COPIES, STOP, CopyCase
 from harness import wait_until
-from installed_chain import WHY, Counter, InstalledChain
+from installed_chain import WHY, Counter
 
-COPIES = RESTIC.replace("/srv/backups", "/srv/backups/copies")
 STATE = "/etc/tributary /var/lib/postgresql /var/lib/trib-{hq,relay,store}"
-STOP = "systemctl stop trib-{hq,relay,store} trib-{backup,alerts}.timer 'postgresql@*'"
 
 # Put in front of a program, this holds one of its commands back until the test removes /run/hold.
 HOLD = r"""#!/bin/bash
 case " $0 $* " in *"/copies "*) ;; *"$HELD "*) touch /run/held; while [ -e /run/hold ]; do sleep 0.1; done; esac
 exec "/usr/bin/${0##*/}" "$@"
 """
-
-
-class CopyCase(BackupCase, InstalledChain):
-    """An all-in-one chain whose card 6001 has 50.00 in the backup. This month's trial has passed."""
-
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.made = json.loads(cls.hq.run(f"{SETUP} --all-in-one --backup /srv/backups 2>/dev/null", timeout=300)[1])
-        cls.hq.run("systemctl stop trib-backup.timer")
-        cls.counter = None
-
-    def setUp(self):
-        self.join_hq()
-        if self.counter is None:
-            self.sql("UPDATE trib.backup SET trial_at = now(), trial_error = NULL")
-            self.pair(self.made["manager_code"]).open("6001")
-            self.wait_booked()
-            self.there("trib-backup tend")
-
-    def pair(self, code):
-        type(self).counter = Counter(self.made["counter"])
-        wait_until(lambda: self.counter.pair(code), 120, "the counter pairs, which", 1)
-        return self.counter
-
-    def wait_booked(self):
-        wait_until(lambda: len(set(self.counter.health()["seq"].values())) == 1, what="all is booked, which")
-
-    def top_up(self, paid=100):
-        self.counter.post("top-ups", order_no=uuid.uuid4().hex[:20], card_no="6001", paid=paid, tender="cash")
-        self.wait_booked()
-
-    def copy(self, paid=100):
-        self.top_up(paid)
-        self.there("trib-backup tend")
-
-    def copies(self):
-        """Their numbers, in order."""
-        return sorted(map(int, re.findall(r'"no=(\d+)"', self.there(f"{COPIES} snapshots --no-lock --json"))))
-
-    def balance(self):
-        return int(self.sql("SELECT sum(principal + in_transit) FROM book.account_balance"))
-
-    def lose_and_restore(self):
-        self.there(f"{STOP} && systemctl -q disable trib-{{hq,relay,store}} && {WIPE} && /usr/after-install")
-        printed = self.there(f"RECOVERY_KEY={self.made['recovery_key']} trib-backup restore /srv/backups")
-        self.there("systemctl stop trib-backup.timer")
-        self.pair(re.search(r"Manager's code +(\S+)", printed)[1]).post("shifts", action="open", amount=0)
-        return printed
 
 
 @pytest.mark.extended
@@ -105,12 +50,13 @@ class Made(CopyCase):
                 wait_until(lambda held=held: self.there(f"systemctl show -P SubState held{held}") == "exited\n", 120)
 
     def test_a_failed_copy_is_reported_and_fails_no_backup(self):
-        self.there("chmod u+w /srv/backups/copies/config && echo >/srv/backups/copies/config")
+        self.there("chmod u+w /srv/backups/copies/config && printf %0200d 0 >/srv/backups/copies/config")
 
         self.top_up()
-        self.expect(1, "is made", "trib-backup save")
+        printed = self.expect(1, "is made", "trib-backup save")
 
-        wait_until(lambda: "/copies" in self.findings().get("backup_failed", {}).get("detail", ""), 90)
+        self.assertIn("the backups are damaged", printed)
+        wait_until(lambda: "damaged" in self.findings().get("backup_failed", {}).get("detail", ""), 90)
         self.there("rm -r /srv/backups/copies && trib-backup save")
         self.assertEqual(self.sql("SELECT copy_error FROM trib.backup WHERE tool = 'restic'"), "")
         self.assertNotEqual(self.copies(), [])
@@ -132,51 +78,6 @@ class Made(CopyCase):
         self.copy()
 
         self.assertGreater(self.copies()[-1], last)
-
-
-class DamageCase(CopyCase):
-    def damage(self, repository, path):
-        """Flip a bit of what the target has of this file."""
-        blob = self.there(f"sha256sum {path}").split()[0]
-        restic = RESTIC.replace("/srv/backups", repository)
-        for index in self.there(f"ls {repository}/index").split():
-            for pack in json.loads(self.there(f"{restic} cat index {index}"))["packs"]:
-                for offset in (b["offset"] + 20 for b in pack["blobs"] if b["id"] == blob):
-                    with open(f"/proc/{self.hq.pid}/root{repository}/data/{pack['id'][:2]}/{pack['id']}", "r+b") as f:
-                        f.seek(offset)
-                        byte, = f.read(1)
-                        f.seek(offset)
-                        f.write(bytes([byte ^ 1]))
-                    return
-        self.fail(f"{repository} lacks {path}")
-
-
-@pytest.mark.extended
-class DamagedCopy(DamageCase):
-    def test_the_restore_takes_the_copy_before_a_damaged_one_and_says_so(self):
-        before = self.balance()
-        self.copy(200)
-        self.copy(300)
-        self.damage("/srv/backups/copies", "/var/lib/trib-relay/spool.copy")
-
-        printed = self.lose_and_restore()
-
-        self.assertIn("going on without the copy of", printed)
-        self.assertEqual(self.balance(), before + 200)
-
-
-@pytest.mark.extended
-class DamagedSpool(DamageCase):
-    def test_the_restore_needs_neither_the_copies_nor_the_backups_own_spool(self):
-        self.there("trib-backup save; rm -r /srv/backups/copies")
-        before = self.balance()
-        self.damage("/srv/backups", "/var/lib/trib-relay/spool.copy")
-
-        printed = self.lose_and_restore()
-
-        self.assertRegex(printed, "(?s)without the minute's copies.*without the relay's spool")
-        self.assertEqual(self.balance(), before)
-        self.assertEqual(self.tribctl("books check --full")["difference"], 0)
 
 
 @pytest.mark.extended

@@ -18,6 +18,7 @@ INTERVAL_S = float(os.environ.get("TRIB_BACKUP_COPY_S", 60))  # as in trib-backu
 PATIENCE_S = 600
 MOST, KEPT = 10, 2  # of this machine's copies: with MOST, all but the newest KEPT are removed
 COPIED = RUN_DIR / "copied.json"  # what the last copy had
+READ_BACK = RUN_DIR / "read-back.json"  # the time of the last dump of which a copy was read back
 
 # A restore must not undo what these files of the data folders record.
 URGENT = ("users", "opt-outs", "revoked", "approvals", "payments", "certificates")
@@ -47,9 +48,12 @@ def make_copy(target, hq, saved_books):
     repository, snapshots = target.copies(), save.check_copies(target)
     failures = recent.write(hq, saved_books["cut"])
     try:
-        save.save_files(repository, saved_books, save.take_number(), timeout=PATIENCE_S)
+        made = save.save_files(repository, saved_books, save.take_number(), timeout=PATIENCE_S)
     finally:  # also if the target is full
         remove_old(repository, snapshots, target.machine)
+    if read_json(READ_BACK) != saved_books["at"]:  # the first copy after each backup, like that backup
+        repository.read_back(made)
+        write_file(READ_BACK, json.dumps(saved_books["at"]))
     return failures
 
 

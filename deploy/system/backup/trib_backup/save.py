@@ -12,8 +12,8 @@ from pathlib import Path
 
 from . import books, recent, services
 from .system import CONFIG_DIR, RUN_DIR, SETTINGS_DIR, Failure, read_json, run, tr, write_file
-from .target import (DUMP, MANIFEST, PATIENCE_S, Incomplete, NoBackups, NoSpace, is_younger, last_number, of_kind,
-                     value_of)
+from .target import (DUMP, MANIFEST, PATIENCE_S, Damaged, Incomplete, NoBackups, NoSpace, is_younger, last_number,
+                     of_kind, value_of)
 
 KEEP = ("--keep-hourly", "48", "--keep-daily", "35")
 KEEP_S = 35 * 86400
@@ -214,18 +214,21 @@ def remove_old(target, snapshots, newest):
 
 
 @contextlib.contextmanager
-def reporting(hq, change):
+def reporting(hq, change, errors=(Failure, OSError)):
     """If the block fails, make this change of HQ's row, with :'error'. The doctor finds a missing database itself."""
     try:
         yield
-    except (Failure, OSError) as error:
+    except errors as error:
         with contextlib.suppress(Failure):
             books.of_hq(hq).sql(f"UPDATE trib.backup SET {change} WHERE tool = 'restic'", error=books.one_line(error))
         raise
 
 
-def make_backup(target, hq, *tags, frees_space=False):
-    """Save the books, and then the files, whose records must not be older than the books. Returns the backup's id."""
+def make_backup(target, hq, *tags, checks_books=False, frees_space=False):
+    """Save the books, and then the files, whose records must not be older than the books. Returns the backup's id.
+
+    restic stores what never changes only once, so an old damage would spoil each later backup. The files are therefore
+    read back, and with `checks_books` the dump too, before any older backup is removed."""
     snapshots = target.snapshots()
     if not check_machine(target, snapshots):
         with contextlib.suppress(Failure):
@@ -240,6 +243,11 @@ def make_backup(target, hq, *tags, frees_space=False):
         number = take_number(last_number(snapshots, "files"))
         made = save_files(target, saved_books, number, *tags)
         keep_newest(target, saved_books)
+    target.read_back(made)
+    if checks_books:
+        target.verify("check")
+        if saved_books["snapshot"] is not None:
+            target.read_back(saved_books["snapshot"])
     remove_old(target, snapshots, number)
     if frees_space:
         target.restic("prune")
@@ -248,14 +256,14 @@ def make_backup(target, hq, *tags, frees_space=False):
     return made
 
 
-def save(target, hq, *tags, frees_space=False):
-    """make_backup(), whose failure the doctor reports."""
-    with reporting(hq, "save_error = :'error'"):
+def save(target, hq, *tags, checks_books=False, frees_space=False):
+    """make_backup(), whose failure the doctor reports. Relays must not prune what only damaged backups have."""
+    with reporting(hq, "save_error = :'error'"), reporting(hq, "positions = NULL", Damaged):
         try:
-            return make_backup(target, hq, *tags, frees_space=frees_space)
+            return make_backup(target, hq, *tags, checks_books=checks_books, frees_space=frees_space)
         except NoSpace:  # removed backups, and what failed attempts have left, still take space
             target.restic("prune", "--max-repack-size", "0")
-            return make_backup(target, hq, *tags)
+            return make_backup(target, hq, *tags, checks_books=checks_books)
 
 
 def stop_services(why, put_back_from=None):

@@ -12,6 +12,7 @@ like the backups. Snapshots are ordered by their numbers, because a clock may ha
 """
 
 import contextlib
+import copy
 import datetime
 import json
 import re
@@ -29,6 +30,7 @@ from .system import (CACHE_DIR, RUN_DIR, SETTINGS_DIR, Failure, ask, is_own_host
 DEFAULT = "/var/backups/tributary"
 SETTINGS = SETTINGS_DIR / "settings.json"
 KEY = SETTINGS_DIR / "key"
+KNOWN_HOSTS = SETTINGS_DIR / "known_hosts"
 MANIFEST = RUN_DIR / "manifest.json"
 DUMP = "books.dump"
 KEY_ALPHABET = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789"  # without the characters that look alike
@@ -40,6 +42,9 @@ CAUSES = ((r"Permission denied \(", "the user or the password is wrong", "用户
           ("Could not resolve hostname|no such host", "its name does not resolve", "域名无法解析"),
           ("(?i)signature we calculated|Access ?Key ?Id", "the AccessKey is wrong", "AccessKey 不正确"),
           ("permission denied", "this user may not use that folder", "该用户无权使用此目录"))
+# What restic says of a file whose bits have changed. The last ones are about its key file, which has no checksum.
+DAMAGE = ("invalid data returned|ciphertext verification failed|is damaged|contains errors|LoadIndex|Unmarshal"
+          "|supported KDF|crypto.KDF|panic: runtime error")
 
 
 class NoBackups(Failure):
@@ -48,6 +53,23 @@ class NoBackups(Failure):
 
 class NoSpace(Failure):
     """A disk is full, usually the target's."""
+
+
+class Damaged(Failure):
+    """A file of the repository has changed, or is missing."""
+
+
+class HostKeyChanged(Failure):
+    def __init__(self, host, fingerprint):
+        super().__init__(tr(f"the SSH key of {host} has changed, and is now {fingerprint}. If that server was replaced "
+                            "or reset, run trib-backup setup to accept it. If not, somebody may pose as the server",
+                            f"{host} 的 SSH 密钥已变更，现为 {fingerprint}。如果该服务器确实更换或重置过，请执行 "
+                            "trib-backup setup 接受新密钥；否则可能有人在冒充它"))
+        self.fingerprint = fingerprint
+
+
+class WrongKey(Failure):
+    """The key does not open the repository."""
 
 
 class Locked(Failure):
@@ -130,12 +152,18 @@ class Target:
     def __init__(self, location, credentials, key, machine=0, books="dump"):
         self.location, self.credentials, self.key, self.machine, self.books = location, credentials, key, machine, books
         self.kind, self.user, self.host, self.port = parse(location)
+        self.top = location  # differs for the repository of the copies
+        self.has_right_key = False  # it has opened this target before
 
     @classmethod
     def load(cls):
         """This machine's target, or None."""
         settings = read_json(SETTINGS)
-        return settings and cls(key=KEY.read_text("ascii").strip(), **settings)
+        if settings is None:
+            return None
+        own = cls(key=KEY.read_text("ascii").strip(), **settings)
+        own.has_right_key = True
+        return own
 
     def keep(self):
         """Make it this machine's target."""
@@ -145,7 +173,19 @@ class Target:
 
     def copies(self):
         """The repository of the minute's copies."""
-        return Target(f"{self.location.rstrip('/')}/copies", self.credentials, self.key, self.machine, self.books)
+        copies = copy.copy(self)
+        copies.location = f"{self.location.rstrip('/')}/copies"
+        return copies
+
+    def successor(self):
+        """The target that replaces this one if it is damaged. It is inside the first one, so a restore finds it."""
+        first, number = re.fullmatch(r"(.*?)(?:/new-(\d+))?/*", self.top).groups()
+        return Target(f"{first}/new-{int(number or 0) + 1}", self.credentials, self.key, self.machine, self.books)
+
+    def damaged(self, detail):
+        command = f"trib-backup setup {shlex.quote(self.successor().location)}"
+        return Damaged(tr(f"the backups are damaged. To begin new ones, run: {command} ({detail})",
+                          f"备份已损坏。请执行以下命令重新开始备份：{command}（{detail}）"))
 
     def is_local(self):
         if self.kind != "folder":
@@ -156,7 +196,7 @@ class Target:
         """ssh writes its errors to the file `ssh_log`, because restic may exit before it has passed them on."""
         if self.kind == "sftp":
             ssh = ["ssh", "-E", ssh_log, "-o", "StrictHostKeyChecking=accept-new", "-o", "ConnectTimeout=15",
-                   "-o", f"UserKnownHostsFile={SETTINGS_DIR}/known_hosts", "-o", "ServerAliveInterval=20",
+                   "-o", f"UserKnownHostsFile={KNOWN_HOSTS}", "-o", "ServerAliveInterval=20",
                    "-o", "NumberOfPasswordPrompts=1", *(["-p", str(self.port)] if self.port else []),
                    *(["-l", self.user] if self.user else []), self.host, "-s", "sftp"]
             return ["-o", f"sftp.command={shlex.join(ssh)}"]
@@ -188,9 +228,13 @@ class Target:
                  if line.strip() and not re.match(r"Warning: Permanently|subprocess ssh: Warning|Is there a", line)
                  and line != self.location]
         detail = "; ".join(dict.fromkeys(lines[:1] + lines[-1:]))
+        if "HOST IDENTIFICATION HAS CHANGED" in errors and (fingerprint := re.search(r"SHA256:[\w+/]+", errors)):
+            return HostKeyChanged(self.host, fingerprint[0])
+        if re.search(DAMAGE, errors) or ("wrong password" in errors and self.has_right_key):
+            return self.damaged(detail)
         if "wrong password" in errors:
-            return Failure(tr(f"the recovery key does not open the backups in {self.location}",
-                              f"恢复密钥打不开 {self.location} 中的备份"))
+            return WrongKey(tr(f"the recovery key does not open the backups in {self.location}",
+                               f"恢复密钥打不开 {self.location} 中的备份"))
         if "no space left" in errors.lower():
             return NoSpace(tr(f"no space is left for the backup: {detail}", f"没有足够的空间保存备份：{detail}"))
         if "already locked" in errors:
@@ -203,6 +247,17 @@ class Target:
             return NoBackups(tr(f"{self.location} has no backups, or cannot be reached: {detail}",
                                 f"{self.location} 中没有备份，或者无法连接：{detail}"))
         return Failure(f"{self.location}: {detail}")
+
+    def accept_host_key(self, fingerprint):
+        """Trust only the server's key with this fingerprint from now on."""
+        offered = run("ssh-keyscan", "-p", self.port or 22, self.host, statuses=(0, 1)).splitlines()
+        keys = {run("ssh-keygen", "-lf", "-", text=key).split()[1]: key for key in offered if not key.startswith("#")}
+        line = keys.get(fingerprint)
+        if line is None:
+            raise Failure(tr(f"{self.host} no longer offers the key {fingerprint}",
+                             f"{self.host} 已不再提供密钥 {fingerprint}"))
+        run("ssh-keygen", "-R", line.split()[0], "-f", KNOWN_HOSTS)
+        write_file(KNOWN_HOSTS, KNOWN_HOSTS.read_text("utf-8") + line)
 
     def snapshots(self, timeout=PATIENCE_S):
         found = json.loads(self.restic("snapshots", "--json", "--no-lock", timeout=timeout).stdout)
@@ -228,6 +283,23 @@ class Target:
             self.copies().restic("unlock", "--remove-all", timeout=PATIENCE_S)
         write_file(RUN_DIR / "machine", str(number))
         self.back_up(["machine", f"no={number}"], RUN_DIR / "machine", timeout=PATIENCE_S)
+
+    def verify(self, *arguments):
+        """Run a command of restic that only reads, without the cache, which would hide damage. If it fails twice while
+        the target answers, the target is damaged."""
+        for is_last_attempt in (False, True):
+            try:
+                self.restic("--no-cache", *arguments, stdout=subprocess.DEVNULL)
+                return
+            except Locked:
+                raise
+            except Failure as error:
+                self.snapshots()
+                if is_last_attempt:
+                    raise error if isinstance(error, Damaged) else self.damaged(error) from None
+
+    def read_back(self, snapshot_id):
+        self.verify("dump", "--no-lock", snapshot_id, "/")
 
     def manifest(self, snapshot):
         return json.loads(self.restic("dump", "--no-lock", snapshot["id"], MANIFEST, timeout=PATIENCE_S).stdout)

@@ -69,7 +69,6 @@ def try_restore(target, hq, backup):
     """Returns the positions as JSON, which is `null` if Barman keeps the books."""
     saved = target.manifest({"id": backup})["books"]
     check_room(FOLDER, RESERVE_BYTES + (saved["bytes"] if saved["snapshot"] else 0))
-    target.restic("check")
     FOLDER.mkdir()
     FOLDER.chmod(0o711)
     (FOLDER / "files").mkdir()
@@ -86,7 +85,7 @@ def try_restore(target, hq, backup):
 def trial(target, hq):
     """Make a backup, restore it, and report the result to HQ."""
     shutil.rmtree(FOLDER, ignore_errors=True)
-    backup = save.save(target, hq)
+    backup = save.save(target, hq, checks_books=True)
     try:
         with save.reporting(hq, "trial_at = now(), trial_error = :'error', positions = NULL"):
             positions = try_restore(target, hq, backup)
