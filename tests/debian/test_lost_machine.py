@@ -79,7 +79,7 @@ class Debian12(unittest.TestCase, LostMachine):
             self.hq.cut_power()
         self.start_providers()
 
-    def test_one_command_brings_the_chain_back_and_the_old_machine_delivers_its_last_hour(self):
+    def test_one_command_brings_the_chain_back_and_the_old_machine_delivers_its_last_minute(self):
         seconds = self.run_scenario(self.result, is_disturbed=False)
 
         print(f"\n  {seconds:.0f} s from the command until all was checked")
@@ -107,10 +107,21 @@ class Debian12(unittest.TestCase, LostMachine):
         self.tribctl(f"account adjust {self.accounts[LOST_CARD]} --principal=-15.00 {WHY}", "lin", statuses="0|6")
         self.approve_all("zhao")
         wait_until(lambda: self.balance(LOST_CARD) == 2500, what="the sale is taken off, which")
-        # The customer has spent the 5.00 of the lost sale a second time.
-        self.assertEqual(self.chain_loss(), 500)
+        self.assertEqual(self.chain_loss(), 0)
         self.assertEqual(self.balance(SHARED_CARD), 0)
         self.assertEqual(self.tribctl("books check --full", "lin")["difference"], 0)
+
+    def test_a_new_key_of_the_nas_is_named_and_accepted_only_by_its_fingerprint(self):
+        self.nas.run("rm /etc/ssh/ssh_host_* && ssh-keygen -A && systemctl restart ssh")
+        fingerprint = self.nas.run("ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key")[1].split()[1]
+        setup = f"trib-backup setup {self.target}"
+
+        self.expect(1, f"has changed, and is now {fingerprint}", "trib-backup save")
+
+        self.assertIn(fingerprint, self.wait_finding("backup_failed")["detail"])
+        self.expect(1, "set the variable SFTP_HOST_KEY", setup)
+        self.expect(1, "has changed", f"SFTP_HOST_KEY=yes {setup}")
+        self.there(f"SFTP_HOST_KEY={fingerprint} {setup} && trib-backup save")
 
     def test_the_restore_outlasts_power_cuts_and_waits_for_a_store_that_is_off(self):
         self.run_scenario(self.result, is_disturbed=True)
