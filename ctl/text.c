@@ -2,21 +2,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-
-enum lang text_lang_of_environment(void)
-{
-	static const char *const names[] = { "LC_ALL", "LC_MESSAGES", "LANG" };
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		const char *value = getenv(names[i]);
-
-		if (value != NULL && *value != '\0')
-			return strncmp(value, "zh", 2) == 0 ? LANG_ZH : LANG_EN;
-	}
-	return LANG_EN;
-}
 
 void text_put(FILE *f, const char *s, int n)
 {

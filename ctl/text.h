@@ -20,9 +20,6 @@ enum exit_code {
 	EXIT_PARTLY = 6,
 };
 
-/* Chinese where LC_ALL, LC_MESSAGES or LANG (the first that is set) begins with "zh". */
-enum lang text_lang_of_environment(void);
-
 /* One line on stderr: "tribctl: ..." or, in Chinese, "tribctl：...". */
 void say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 

@@ -54,6 +54,7 @@ common_io_sources = files(
   'http/tls_cert.c',
   'http/tls_listener.c',
   'keys.c',
+  'language.c',
   'link/envelope.c',
   'link/envelope_check.c',
   'link/health_mac.c',

@@ -198,18 +198,6 @@ static int refuse_usage(void)
 	return 2;
 }
 
-static const char *environment_lang(void)
-{
-	for (const char *const *name = WORDS("LC_ALL", "LC_MESSAGES", "LANG"); *name != NULL;
-	     name++) {
-		const char *value = getenv(*name);
-
-		if (value != NULL && *value != '\0')
-			return strncmp(value, "zh", 2) == 0 ? "zh" : "en";
-	}
-	return "en";
-}
-
 int plan_parse(int argc, char **argv, struct plan *ret)
 {
 	struct option options[PLAN_VALUES + 6] = {
@@ -219,7 +207,7 @@ int plan_parse(int argc, char **argv, struct plan *ret)
 		{ "output", required_argument, NULL, 'o' },
 		{ "help", no_argument, NULL, 'h' },
 	};
-	const char *lang = environment_lang(), *output = "text";
+	const char *lang = text_lang_of_environment() == LANG_ZH ? "zh" : "en", *output = "text";
 	bool wants_help = false, is_wrong = false;
 	int c;
 

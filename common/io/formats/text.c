@@ -5,23 +5,6 @@
 #include <string.h>
 #include <wchar.h>
 
-static enum lang lang = LANG_EN;
-
-void text_set_lang(enum lang l)
-{
-	lang = l;
-}
-
-enum lang text_lang(void)
-{
-	return lang;
-}
-
-const char *T(const char *en, const char *zh)
-{
-	return lang == LANG_ZH ? zh : en;
-}
-
 /* The next character of s: its bytes and its columns. */
 static int next_character(const char *s, int *ret_columns)
 {

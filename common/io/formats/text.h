@@ -1,21 +1,11 @@
-/* Selects English or Chinese texts, measures them, and writes amounts as yuan. The language belongs to
- * the whole process, so a daemon uses this only in a child. Widths need a UTF-8 locale (LC_CTYPE). */
+/* Measures texts, and writes amounts as yuan. Widths need a UTF-8 locale (LC_CTYPE). */
 #ifndef TRIB_IO_TEXT_H
 #define TRIB_IO_TEXT_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-enum lang {
-	LANG_EN,
-	LANG_ZH
-};
-
-void text_set_lang(enum lang lang);
-enum lang text_lang(void);
-
-/* The sentence in the language chosen. */
-const char *T(const char *en, const char *zh) __attribute__((format_arg(1), format_arg(2)));
+#include "common/io/language.h"
 
 /* Columns that s takes on a terminal; broken bytes and control characters count as 1. */
 int text_width(const char *s);
