@@ -88,11 +88,11 @@ const struct command alert_commands[] = {
 	  .zh = "列出接收方及最近一条消息是否送达" },
 	{ .verb = { "set", alert_set },
 	  .positions = { { "NAME", true } },
-	  .options = { { "via", "WAY", true, "wecom, dingtalk, feishu, webhook or mail",
-			 "wecom（企业微信）、dingtalk（钉钉）、feishu（飞书）、webhook 或 mail" },
+	  .options = { { "via", "WAY", true, "wecom, dingtalk, feishu, webhook, mail or heartbeat",
+			 "wecom（企业微信）、dingtalk（钉钉）、feishu（飞书）、webhook、mail 或 heartbeat（心跳监控）" },
 		       { "url-file", "FILE", true,
-			 "the address of the robot, webhook or mail server; - is stdin",
-			 "存有机器人、Webhook 或邮件服务器地址的文件，- 为标准输入" },
+			 "the address of the robot, webhook, mail server or monitor; - is stdin",
+			 "存有机器人、Webhook、邮件服务器或心跳监控地址的文件，- 为标准输入" },
 		       { "secret-file", "FILE", false,
 			 "the robot's signing secret, or the mail password",
 			 "存有机器人加签密钥或邮箱密码的文件" },
@@ -108,9 +108,15 @@ const struct command alert_commands[] = {
 	  .zh = "添加或更改接收方（须经另一人批准）",
 	  .more_en =
 		  "A mail server is smtps://HOST, or smtp://HOST:587 with STARTTLS. If the name has an\n"
-		  "address already, that address gets a message about the change.",
+		  "address already, that address gets a message about the change.\n"
+		  "\n"
+		  "A heartbeat monitor gets no messages. Its address is called each minute while HQ and its\n"
+		  "database answer, so that the monitor can report when the calls stop.",
 	  .more_zh = "邮件服务器写作 smtps://主机，或使用 STARTTLS 的 smtp://主机:587。\n"
-		     "如果该名称已有地址，原地址会收到变更通知。" },
+		     "如果该名称已有地址，原地址会收到变更通知。\n"
+		     "\n"
+		     "心跳监控不接收消息。总部及其数据库正常时，每分钟访问一次该地址；\n"
+		     "访问中断后，由监控服务发出通知。" },
 	{ .verb = { "remove", alert_remove },
 	  .positions = { { "NAME", true } },
 	  .options = { REASON },

@@ -803,7 +803,7 @@ components:
           type: integer
           description: How many hosts the ring had when this was proposed, or how many are moved into it.
         relays: {type: array, items: {type: integer}}
-        via: {type: string, enum: [wecom, dingtalk, feishu, webhook, mail]}
+        via: {type: string, enum: [wecom, dingtalk, feishu, webhook, mail, heartbeat]}
         destination: {type: string, description: A recipient's address without its secret.}
         changes:
           type: array

@@ -26,7 +26,9 @@ paths:
       operationId: setRecipient
       tags: [Service]
       summary: Add a recipient of alerts, or replace the one of that name
-      description: The former address gets a message about the change. No answer contains `url` or `secret`.
+      description: >-
+        The former address gets a message about the change, unless it is a heartbeat monitor's. No answer contains `url`
+        or `secret`.
       x-title: [设置告警接收方, Set a recipient of alerts]
       x-rights: [stores, propose]
       x-flags: [private]
@@ -41,7 +43,12 @@ paths:
               required: [name, via, url, reason]
               properties:
                 name: {$ref: '#/components/schemas/Name'}
-                via: {type: string, enum: [wecom, dingtalk, feishu, webhook, mail]}
+                via:
+                  type: string
+                  enum: [wecom, dingtalk, feishu, webhook, mail, heartbeat]
+                  description: >-
+                    `heartbeat` is an outside monitor. It gets no messages, but a `GET` each minute while HQ and its
+                    database answer. It has no `secret` and no `region`.
                 url:
                   type: string
                   minLength: 1
@@ -96,7 +103,7 @@ paths:
       operationId: removeRecipient
       tags: [Service]
       summary: Remove a recipient of alerts
-      description: Its address gets a last message.
+      description: Its address gets a last message, unless it is a heartbeat monitor's.
       x-title: [删除告警接收方, Remove a recipient of alerts]
       x-rights: [stores, propose]
       x-handler: call_remove_recipient
@@ -128,7 +135,9 @@ paths:
       operationId: testRecipient
       tags: [Service]
       summary: Have a test message sent to a recipient
-      description: '`trib-alerts` sends it in its next run, within a minute. Until then `delivery` is `testing`.'
+      description: >-
+        `trib-alerts` sends it in its next run, within a minute. Until then `delivery` is `testing`. A heartbeat monitor
+        gets only its usual call.
       x-title: [测试告警接收方, Test a recipient of alerts]
       x-rights: [stores, propose]
       x-flags: [admin, unverified]
@@ -151,7 +160,7 @@ components:
       required: [name, via, destination, language, delivery, last_sent_at, failure]
       properties:
         name: {type: string}
-        via: {type: string, enum: [wecom, dingtalk, feishu, webhook, mail]}
+        via: {type: string, enum: [wecom, dingtalk, feishu, webhook, mail, heartbeat]}
         destination: {type: string, description: A recipient's address without its secret.}
         language: {type: string, enum: [zh, en]}
         region: {type: integer}

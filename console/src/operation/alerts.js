@@ -21,6 +21,7 @@ const MARKS = { untried: 'new', testing: 'sending', sent: 'sent', failed: 'faile
 
 const pathOf = (name, verb) => `/alert-recipients/${encodeURIComponent(name)}/${verb}`
 const isMail = ({ via }) => via === 'mail'
+const isHeartbeat = ({ via }) => via === 'heartbeat'
 const wholeChain = () => t('全连锁', 'The whole chain')
 const approval = () =>
   user.value.rules_need_approval ? t('须由另一位审批人批准。', ' A second user must approve.') : ''
@@ -30,6 +31,12 @@ function addressHint({ via }) {
     return t('邮件服务器，如 smtps://smtp.exmail.qq.com', 'The mail server, such as smtps://smtp.example.com')
   if (via === 'webhook')
     return t('以 https:// 开头。保存后不再显示。', 'It begins with https://, and is not shown again.')
+  if (via === 'heartbeat')
+    return t(
+      '监控服务提供的心跳地址，保存后不再显示。总部正常时每分钟访问一次，不发送告警；访问中断后，由监控服务通知您。',
+      'The monitor’s address, which is not shown again. It gets no alerts, but a call each minute while HQ works. ' +
+        'The monitor notifies you when the calls stop.',
+    )
   return t(
     '机器人的 Webhook 地址，保存后不再显示。如需设置关键词，请用 Tributary。',
     'The robot’s webhook address, which is not shown again. If the robot needs a keyword, use Tributary.',
@@ -61,54 +68,66 @@ const fieldsOf = (row, regions) => [
     label: () => t('消息语言', 'Language of the messages'),
     options: wordOptions('alert_language'),
     value: row.language ?? t('zh', 'en'),
+    isShown: values => !isHeartbeat(values),
   },
   {
     name: 'region',
     label: () => t('告警范围', 'Alerts of'),
     options: [['', wholeChain], ...regions.map(({ region, name }) => [String(region), () => regionName(region, name)])],
     value: String(row.region ?? ''),
+    isShown: values => !isHeartbeat(values),
   },
 ]
+
+function effectOfSet(row) {
+  if (isHeartbeat(row))
+    return t('请重新填写地址。原地址不会收到通知。', 'Enter the address again. The old address is not notified.')
+  if (row.name)
+    return t(
+      '请重新填写地址和密钥。原地址会收到变更通知。',
+      'Enter the address and secret again. The old address is notified.',
+    )
+  return t(
+    '除心跳监控外，接收方会收到故障及其恢复、新的异常和每日汇总，消息中不含会员信息。',
+    'Except for a heartbeat monitor, a recipient gets problems and their ends, new exceptions, and a daily summary, ' +
+      'but no member’s data.',
+  )
+}
 
 const set = (row, regions, reload) =>
   openForm({
     title: () => (row.name ? t(`更改 ${row.name}`, `Change ${row.name}`) : t('添加接收方', 'Add a recipient')),
-    effect: () =>
-      (row.name
-        ? t(
-            '请重新填写地址和密钥。原地址会收到变更通知。',
-            'Enter the address and secret again. The old address is notified.',
-          )
-        : t(
-            '接收方会收到故障及其恢复、新的异常和每日汇总，消息中不含会员信息。',
-            'A recipient gets problems and their ends, new exceptions, and a daily summary, but no member’s data.',
-          )) + approval(),
+    effect: () => effectOfSet(row) + approval(),
     fields: fieldsOf(row, regions),
-    submit: ({ region, ...values }) =>
+    submit: ({ region, language = t('zh', 'en'), ...values }) =>
       submitChange(
         '/alert-recipients',
-        { name: row.name, ...withoutEmpty(values), region: region ? Number(region) : undefined },
+        { name: row.name, ...withoutEmpty(values), language, region: region ? Number(region) : undefined },
         reload,
       ),
   })
 
-const remove = ({ name }, reload) =>
+const remove = ({ name, via }, reload) =>
   openForm({
     title: () => t(`删除 ${name}`, `Remove ${name}`),
     effect: () =>
-      t('该地址会收到最后一条通知，此后不再收到告警。', 'The address gets a last notice, and then no more alerts.') +
-      approval(),
+      (isHeartbeat({ via })
+        ? t('总部不再访问该地址，监控服务会因此报告故障。', 'The calls stop, so the monitor will report a failure.')
+        : t(
+            '该地址会收到最后一条通知，此后不再收到告警。',
+            'The address gets a last notice, and then no more alerts.',
+          )) + approval(),
     submit: ({ reason }) => submitChange(pathOf(name, 'remove'), { reason }, reload),
   })
 
-const test = ({ name }, reload) =>
+const test = ({ name, via }, reload) =>
   openForm({
     title: () => t(`测试 ${name}`, `Test ${name}`),
     effect: () =>
-      t(
-        '测试消息将在一分钟内发出，结果显示在本页。',
-        'A test message is sent within a minute. This page shows the result.',
-      ),
+      (isHeartbeat({ via })
+        ? t('总部将在一分钟内访问该地址，', 'The address is called within a minute.')
+        : t('测试消息将在一分钟内发出，', 'A test message is sent within a minute.')) +
+      t('结果显示在本页。', ' This page shows the result.'),
     hasNoReason: true,
     async submit() {
       await post(pathOf(name, 'test'), {}).finally(reload)
@@ -122,8 +141,10 @@ const Delivery = ({ of: { delivery, failure } }) => html`<span>
 </span>`
 
 function columnsOf(regions, reload) {
-  const scopeOf = ({ region }) =>
-    region ? regionName(region, regions.find(one => one.region === region)?.name) : wholeChain()
+  const scopeOf = ({ region, via }) => {
+    if (isHeartbeat({ via })) return t('不接收告警', 'Gets no alerts')
+    return region ? regionName(region, regions.find(one => one.region === region)?.name) : wholeChain()
+  }
   const actionsOf = row => [
     [t('测试', 'Test'), () => test(row, reload)],
     may('propose') && [t('更改', 'Change'), () => set(row, regions, reload)],

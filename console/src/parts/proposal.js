@@ -158,9 +158,13 @@ function closing(p) {
 function recipientChange(p) {
   const scope = p.region ? regionName(p.region) : t('全连锁', 'the whole chain')
   const to = p.destination + aside([word('alert_via', p.via), p.name])
+  const isHeartbeat = p.via === 'heartbeat'
   if (p.action === 'remove_recipient')
-    return t(`不再把${scope}的告警发往 ${to}`, `Stop sending the alerts of ${scope} to ${to}`)
+    return isHeartbeat
+      ? t(`不再访问 ${to}`, `Stop calling ${to}`)
+      : t(`不再把${scope}的告警发往 ${to}`, `Stop sending the alerts of ${scope} to ${to}`)
   const instead = p.replaces ? t(`，取代 ${p.replaces}`, `, instead of ${p.replaces}`) : ''
+  if (isHeartbeat) return t(`每分钟访问 ${to}`, `Call ${to} each minute`) + instead
   return t(`把${scope}的告警发往 ${to}`, `Send the alerts of ${scope} to ${to}`) + instead
 }
 

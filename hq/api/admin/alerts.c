@@ -95,7 +95,7 @@ static bool refuse(struct call *c, const char *name, const char *zh, const char 
 static bool check_fields(struct call *c)
 {
 	static const char *const of_mail[] = { "mail_to", "mail_from" };
-	bool is_mail = call_is(c, "via", "mail");
+	bool is_mail = call_is(c, "via", "mail"), is_heartbeat = call_is(c, "via", "heartbeat");
 
 	for (size_t i = 0; i < sizeof(of_mail) / sizeof(of_mail[0]); i++) {
 		if (call_has(c, of_mail[i]) != is_mail)
@@ -105,9 +105,12 @@ static bool check_fields(struct call *c)
 	if (call_has(c, "mail_user") && !(is_mail && call_has(c, "secret")))
 		return refuse(c, "mail_user", "只用于邮件，且须同时填写密码",
 			      "is only for mail, together with a password");
-	if (call_has(c, "secret") && (call_is(c, "via", "wecom") || call_is(c, "via", "webhook")))
+	if (call_has(c, "secret") &&
+	    (call_is(c, "via", "wecom") || call_is(c, "via", "webhook") || is_heartbeat))
 		return refuse(c, "secret", "只用于钉钉、飞书和邮件",
 			      "is only for DingTalk, Feishu and mail");
+	if (call_has(c, "region") && is_heartbeat)
+		return refuse(c, "region", "心跳监控不区分区域", "is not for a heartbeat monitor");
 	if (call_has(c, "region") &&
 	    streams_find_region(c->h, (int32_t)call_int(c, "region")) == NULL)
 		return refuse(c, "region", "没有这个区域", "there is no such region");

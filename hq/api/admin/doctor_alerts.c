@@ -8,6 +8,7 @@
 #include "hq/api/admin/alerts.h"
 #include "hq/api/api.h"
 #include "hq/io/approvals/approval_file.h"
+#include "hq/io/approvals/recipients.h"
 #include "hq/io/streams.h"
 #include "hq/api/admin/doctor_alerts.sql.h"
 
@@ -88,7 +89,6 @@ static void check_recipients(const struct hqd *h, json_t *f)
 {
 	json_t *recipients = approval_file()->recipients, *status = alerts_read_status(h);
 	size_t before = json_array_size(f);
-	bool has_chain_recipient = false;
 	const json_t *recipient;
 	const char *name;
 
@@ -97,18 +97,17 @@ static void check_recipients(const struct hqd *h, json_t *f)
 		json_t *failure =
 			json_object_get(alerts_delivery(status, name, recipient), "failure");
 
-		has_chain_recipient |= json_object_get(recipient, "region") == NULL;
 		if (json_is_string(failure))
 			doctor_add(f, DOCTOR_PROBLEM, "alerts", "alerts_failing", "{s:s, s:O}",
 				   "recipient", name, "failure", failure);
 	}
-	if (!has_chain_recipient)
+	if (recipients_count_alerted(true) == 0)
 		doctor_add(f, DOCTOR_WARNING, "alerts", "alerts_no_recipient", NULL);
 	if (json_object_size(recipients) > 0 && !alerts_are_running(status))
 		doctor_add(f, DOCTOR_PROBLEM, "alerts", "alerts_not_running", NULL);
 	if (json_array_size(f) == before)
-		doctor_add(f, DOCTOR_OK, "alerts", "alerts_ok", "{s:I}", "recipients",
-			   (json_int_t)json_object_size(recipients));
+		doctor_add(f, DOCTOR_OK, "alerts", "alerts_ok", "{s:i}", "recipients",
+			   recipients_count_alerted(false));
 	json_decref(status);
 }
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "hq/api/gate.h"
-#include "hq/io/approvals/approval_file.h"
+#include "hq/io/approvals/recipients.h"
 #include "hq/api/finance/today.sql.h"
 
 void call_show_today(struct call *c)
@@ -40,7 +40,6 @@ void call_show_first_steps(struct call *c)
 {
 	call_set(c, "outside_books",
 		 json_pack("{s:b, s:b, s:b}", "users", has_several_users(), "alerts",
-			   json_object_size(approval_file()->recipients) > 0, "backup",
-			   is_backup_sound(c->h)));
+			   recipients_count_alerted(false) > 0, "backup", is_backup_sound(c->h)));
 	call_query_row(c, via_reader, STATEMENT(first_steps), call_reply_row);
 }

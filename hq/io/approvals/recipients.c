@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/sealing.h"
@@ -62,6 +63,20 @@ bool recipients_save(const char *name, json_t *recipient)
 	}
 	json_decref(before);
 	return true;
+}
+
+int recipients_count_alerted(bool is_for_chain)
+{
+	const json_t *recipient;
+	const char *name;
+	int n = 0;
+
+	json_object_foreach(approval_file()->recipients, name, recipient)
+	{
+		n += strcmp(json_text(recipient, "via"), "heartbeat") != 0 &&
+		     !(is_for_chain && json_object_get(recipient, "region") != NULL);
+	}
+	return n;
 }
 
 /* proposals_end() saves the recipient together with the outcome. */

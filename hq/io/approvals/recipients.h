@@ -19,4 +19,7 @@ json_t *recipients_seal(const struct hqd *h, const json_t *recipient);
  * cannot be written, and nothing has changed. */
 bool recipients_save(const char *name, json_t *recipient);
 
+/* How many recipients get alerts; a heartbeat monitor gets none. `is_for_chain` leaves out those of one region. */
+int recipients_count_alerted(bool is_for_chain);
+
 #endif

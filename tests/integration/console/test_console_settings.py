@@ -276,3 +276,22 @@ class Settings(ConsoleCase):
         page.see("Failed", ".recipients")
         self.assertNotIn("0123456789", page.text())
         self.look("alerts")
+
+    def test_the_form_of_a_heartbeat_monitor_asks_only_for_its_address(self):
+        page = self.page
+        self.visit("finance1", "/alerts")
+        page.click("Add a recipient")
+
+        page.type("Name", "monitor")
+        page.choose("Via", "Heartbeat monitor")
+        page.type("Address", "https://monitor.invalid/ping/0123456789abcdef01234567")
+        self.look("heartbeat-form")
+        form = page.text(".el-dialog")
+        page.submit()
+
+        self.assertNotRegex(form, "Alerts of|Language of the messages|Signing secret")
+        page.see("Call monitor.invalid/…4567 (Heartbeat monitor, monitor) each minute")
+        self.approve()
+        page.see("Gets no alerts", ".recipients")
+        self.ask("finance1", "POST alert-recipients/monitor/remove", WHY)
+        self.approve()

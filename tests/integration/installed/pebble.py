@@ -39,6 +39,7 @@ def check_domain(case, is_page_on):
                          """--json '{"invitation": "wrong", "password": "plum trees by the gate"}'""")
     case.assertIn("invitation_invalid", sign_in)
     case.assertEqual(case.there(f"curl -so /dev/null -w '%{{http_code}}' https://{CONSOLE}/metrics"), "401")
+    case.assertEqual(case.there(f"curl -fsS https://{CONSOLE}/readyz"), "ok\n")  # for a cloud's site monitor
     case.assertEqual(case.there(f"curl -so /dev/null -w '%{{http_code}}' https://{PAGE}/"),
                      "200" if is_page_on else "404")
     case.expect(7, "", "curl http://127.0.0.1:2019/config/")

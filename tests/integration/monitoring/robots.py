@@ -1,4 +1,4 @@
-"""Stands in for the robots of WeCom, DingTalk and Feishu."""
+"""Stands in for the robots of WeCom, DingTalk and Feishu, and for a heartbeat monitor."""
 
 import base64
 import hashlib
@@ -32,8 +32,11 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(json.dumps(dict(zip(fields, (93000, refusal) if refusal else (0, "ok")))).encode())
 
     def do_GET(self):
-        """Answers as the doctor of a service that lies."""
-        self.send_response(200)
+        """Answers as a heartbeat monitor, or as the doctor of a service that lies."""
+        via, _, group = urllib.parse.urlsplit(self.path).path[1:].partition("/")
+        if via == "heartbeat":
+            self.server.calls.append(group)
+        self.send_response(404 if group in self.server.refusals else 200)
         self.end_headers()
         self.wfile.write(b'{"service": "hq", "findings": [{"check": "disk"}]}')
 
@@ -55,11 +58,12 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 class Robots(http.server.ThreadingHTTPServer):
     """Use it in a `with`. A robot's address is URL/VIA/GROUP. `groups` has each group's messages, which have a `text`.
-    A robot refuses while `refusals` has a reason for its group; a plain webhook then redirects."""
+    A robot refuses while `refusals` has a reason for its group; a plain webhook then redirects. `calls` has the
+    group of each GET of a heartbeat monitor, also if that was refused."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.groups, self.refusals = {}, {}
+        self.groups, self.refusals, self.calls = {}, {}, []
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 

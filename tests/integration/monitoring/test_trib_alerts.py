@@ -406,7 +406,8 @@ class Recipients(AlertsCase):
         cases = [({"url": url}, "url") for url in ("ftp://a.example", "https://", "https://me:secret@a.example/",
                                                    "https://a.example\\@b.example/", "smtps://mail.example")]
         cases += [({"via": "wecom", "secret": "s"}, "secret"), ({"region": 9}, "region"), ({"via": "mail"}, "mail_to"),
-                  ({**mail, "url": good["url"]}, "url"), ({**mail, "mail_user": "u"}, "mail_user")]
+                  ({**mail, "url": good["url"]}, "url"), ({**mail, "mail_user": "u"}, "mail_user"),
+                  ({"via": "heartbeat", "secret": "s"}, "secret"), ({"via": "heartbeat", "region": 1}, "region")]
 
         refused = [self.ask("lin", "POST alert-recipients", good | wrong)[1]["error"]["param"] for wrong, _ in cases]
 
@@ -460,6 +461,73 @@ class Recipients(AlertsCase):
 
         self.assertRegex(message["text"], r"另有 \d+ 项")
         self.assertNotIn("王小明", message["text"])
+
+
+@pytest.mark.extended
+class Heartbeats(AlertsCase):
+    def calls(self, n):
+        """Returns the monitors that were called in so many minutes."""
+        self.robots.calls.clear()
+        self.got = self.minutes(n)
+        return list(self.robots.calls)
+
+    def test_a_monitor_is_called_in_each_run_while_hq_and_its_database_answer(self):
+        self.add("monitor", "heartbeat")
+
+        well, messages = self.calls(4), self.got
+        with self.stopped(self.hq):
+            without_hq = self.calls(1)
+        self.wait_calm()
+        subprocess.run([f"{TOP}/deploy/postgres.sh", "stop", self.chain.dir], check=True)
+        try:
+            without_database = self.calls(1)
+        finally:
+            subprocess.run([f"{TOP}/deploy/postgres.sh", "start", self.chain.dir], check=True)
+            wait_until(lambda: "db_ok" in self.doctor() and "books_closed" not in self.doctor())
+
+        self.assertEqual((well, messages), (["monitor"] * 4, {}))
+        self.assertEqual((without_hq, without_database, self.calls(1)), ([], [], ["monitor"]))
+
+    def test_a_monitor_is_nobody_who_gets_alerts(self):
+        def is_somebody_alerted():
+            return self.expect(200, "lin", "GET first-steps")["done"]["alerts"], \
+                "alerts_no_recipient" not in self.doctor()
+
+        self.add("monitor", "heartbeat")
+        alone = is_somebody_alerted()
+        self.add("it")
+        self.minutes(1)
+
+        self.assertEqual((alone, is_somebody_alerted()), ((False, False), (True, True)))
+        self.assertEqual(self.doctor()["alerts_ok"]["recipients"], 1)
+
+    def test_a_failed_call_is_reported_and_delays_no_other(self):
+        self.begin()
+        self.add("monitor", "heartbeat")
+        self.robots.refusals["monitor"] = "deleted"
+
+        calls, text, failed = self.calls(6), self.text("it"), self.row("monitor")
+        self.robots.refusals.clear()
+        testing = self.tribctl("lin", "alert", "test", "monitor")
+        self.minutes(1)
+
+        self.assertEqual(calls, ["monitor"] * 6)
+        self.assertIn("alerts do not reach monitor: HTTP 404", text)
+        self.assertEqual([row["delivery"] for row in (failed, testing, self.row("monitor"))],
+                         ["failed", "testing", "sent"])
+
+    def test_a_former_monitor_gets_no_notice_and_a_group_learns_that_its_alerts_end(self):
+        self.add("it")
+        self.minutes(1)
+
+        self.add("it", "heartbeat", group="old")
+        first, notices = self.calls(1), self.got["it"]
+        self.add("it", "heartbeat", group="new")
+        changed = self.calls(1)
+        self.ask_and_approve("lin", "POST alert-recipients/it/remove", WHY)
+
+        self.assertEqual((first, changed, self.calls(1), self.status), (["old"], ["new"], [], 0))
+        self.assertEqual([message["type"] for message in notices], ["removed"])
 
 
 @pytest.mark.extended

@@ -103,6 +103,18 @@ class Waiting(FailoverCase):
         self.assertEqual(statuses, [0, 1], "only the active one's machine tries, and fails")
         http(f"{url}/it/remove", "POST", hq["token"], {"reason": "r"})
 
+    def test_a_standby_s_machine_calls_no_heartbeat_monitor(self):
+        hq, standby = self.chain.hq(), self.add()
+        self.finds(standby, "standby_waiting")
+        url = f"{hq['url']}/v1/alert-recipients"
+        http(url, "POST", hq["token"], {"name": "m", "via": "heartbeat", "url": "https://m.invalid/", "reason": "r"})
+        self.addCleanup(http, f"{url}/m/remove", "POST", hq["token"], {"reason": "r"})
+        wait_until(lambda: "heartbeat" in (file_of(standby, "approvals") or ""))
+
+        statuses = [run_alerts(node, https_proxy="http://127.0.0.1:9") for node in (standby, hq)]
+
+        self.assertEqual(statuses, [0, 1], "only the active one's machine tries, and fails")
+
     def test_the_doctor_warns_of_a_standby_with_another_version_and_of_none(self):
         self.chain.kill(self.add())
 
