@@ -89,8 +89,17 @@ static void prepare_alert(json_t *finding)
 	finding_text_add_both(finding);
 }
 
-/* Add to each finding which service it is about, and its texts. */
-static void sign(json_t *findings, const struct service *s, const json_t *body)
+/* The service's systemd unit. That of the store ONLINE is not named after its program. */
+static json_t *unit_of(const struct service *s, const struct host *host)
+{
+	bool is_online = host != NULL && strcmp(host->config, CONFIG_DIR "/online.conf") == 0;
+
+	return json_sprintf("trib-%s", is_online ? "online" : target_name(s->target));
+}
+
+/* Add to each finding which service it is about, and its texts. `host` may be NULL. */
+static void sign(json_t *findings, const struct service *s, const struct host *host,
+		 const json_t *body)
 {
 	const char *service = json_string_value(json_object_get(body, "service"));
 	const char *name = json_string_value(json_object_get(body, "name"));
@@ -103,6 +112,7 @@ static void sign(json_t *findings, const struct service *s, const json_t *body)
 					  json_string(service != NULL ? service :
 									target_name(s->target)));
 		(void)json_object_set_new(f, "name", json_string(name != NULL ? name : ""));
+		(void)json_object_set_new(f, "systemd_unit", unit_of(s, host));
 		(void)json_object_set_new(f, "at", json_string(s->url));
 		if (is_for_alerts)
 			prepare_alert(f);
@@ -138,7 +148,7 @@ static void examine(const struct service *s, const struct host *host, json_t *al
 	}
 	if (s->target == TARGET_HQ)
 		doctor_check_domains(host != NULL ? host->config : CONFIG_DIR "/hq.conf", findings);
-	sign(findings, s, reply.body);
+	sign(findings, s, host, reply.body);
 	(void)json_array_extend(all, findings);
 	json_decref(findings);
 	json_decref(reply.body);
@@ -174,7 +184,7 @@ static int examine_host(const char *config, json_t *findings)
 		snprintf(s.url, sizeof(s.url), "%s", host.listen);
 		doctor_add(found, DOCTOR_PROBLEM, "service", "service_unexamined", "{s:s}", "dir",
 			   host.data_dir);
-		sign(found, &s, NULL);
+		sign(found, &s, &host, NULL);
 	}
 	(void)json_array_extend(findings, found);
 	json_decref(found);

@@ -19,8 +19,8 @@ static const char plain_fields[] =
 	" action address at channel check code config dir doing endpoint enroll"
 	" enroll_listen event fast file fingerprint gateway key kind kinds listen listener log node"
 	" of other outcome peer previous printer program proof proposal section server_version"
-	" service setting side software state step stops store time_zone tribctl trouble url version"
-	" where zone begins_at clock_at expires_at since_at above mode allows_top_ups"
+	" service setting side software state step stops store time_zone tribctl trouble url"
+	" systemd_unit version where zone begins_at clock_at expires_at since_at above mode allows_top_ups"
 	" channel_paused.reason messages_held.reason upgrade.reason doctor.refused doctor.name doctor.names ";
 
 /* Fields that hold a message. */

@@ -42,8 +42,8 @@ const struct finding_text finding_texts_crm[] = {
 	  "Its agent is down or refuses calls, or online in crm.conf is not its http_listen. "
 	  "Nobody can register online, and its days are not closed.",
 	  "其门店程序未运行或拒绝请求，或 crm.conf 中的 online 与它的 http_listen 不一致。会员无法在线注册，该门店也无法日结。",
-	  "systemctl start trib-store; journalctl -u trib-store. Then compare the two settings.",
-	  "执行 systemctl start trib-store，并查看 journalctl -u trib-store，再核对这两项设置。" },
+	  "systemctl start trib-online; journalctl -u trib-online. Then compare the two settings.",
+	  "执行 systemctl start trib-online，并查看 journalctl -u trib-online，再核对这两项设置。" },
 	{ "crm_online_token", "trib-crm has no token of a lane for online",
 	  "trib-crm 没有有效的线上收银台令牌",
 	  "The token's file is missing or open to others, the lane was revoked or paired without --for online, "

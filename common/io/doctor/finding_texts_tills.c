@@ -61,9 +61,9 @@ const struct finding_text finding_texts_tills[] = {
 	  "{url}：证书将于 {expires_at} 到期",
 	  "No successor could be made: check the disk and the clock.",
 	  "未能自动换发证书，请检查磁盘和时钟。",
-	  "systemctl restart trib-store makes its successor with the same key. Tills that pin the key go "
+	  "systemctl restart {systemd_unit} makes its successor with the same key. Tills that pin the key go "
 	  "on; those that know the fingerprint need the new one: tribctl lane pair shows it.",
-	  "执行 systemctl restart trib-store，会用同一密钥签发新证书。固定公钥的收银台不受影响；按指纹识别的"
+	  "执行 systemctl restart {systemd_unit}，会用同一密钥签发新证书。固定公钥的收银台不受影响；按指纹识别的"
 	  "须改用新指纹（tribctl lane pair 会显示）。" },
 	{ "lan_expires_own", "{url}: your certificate ends on {expires_at}",
 	  "{url}：自行安装的证书将于 {expires_at} 到期", "It was installed by hand.",
@@ -72,9 +72,9 @@ const struct finding_text finding_texts_tills[] = {
 	{ "lan_expired", "{url}: the certificate ended on {expires_at}",
 	  "{url}：证书已于 {expires_at} 到期", "Tills on the network may refuse it.",
 	  "网络上的收银台可能拒绝连接。",
-	  "systemctl restart trib-store makes its successor with the same key. Tills that pin the key go "
+	  "systemctl restart {systemd_unit} makes its successor with the same key. Tills that pin the key go "
 	  "on; those that know the fingerprint need the new one: tribctl lane pair shows it.",
-	  "执行 systemctl restart trib-store，会用同一密钥签发新证书。固定公钥的收银台不受影响；按指纹识别的"
+	  "执行 systemctl restart {systemd_unit}，会用同一密钥签发新证书。固定公钥的收银台不受影响；按指纹识别的"
 	  "须改用新指纹（tribctl lane pair 会显示）。" },
 	{ "lan_expired_own", "{url}: your certificate ended on {expires_at}",
 	  "{url}：自行安装的证书已于 {expires_at} 到期", "Tills on the network may refuse it.",

@@ -59,6 +59,19 @@ class Online(Numbered, unittest.TestCase):
         self.assertNotRegex(json.dumps([first, again, other]), "-NONE")
         self.assertEqual(self.call("GET", "/v1/accounts/" + first[1]["account"])[0], "unauthorized")
 
+    @pytest.mark.extended
+    def test_the_doctor_names_the_unit_of_a_stopped_online(self):
+        hq = self.chain.hq()
+
+        self.chain.kill(self.online)
+        wait_until(lambda: self.findings() == ["crm_online_failing"])
+        findings = http(hq["url"] + "/v1/doctor?with=texts", token=hq["token"], timeout=60)[2]["findings"]
+        self.chain.start(self.online)
+
+        fix, = (f["texts"]["fix"] for f in findings if f["code"] == "crm_online_failing")
+        for language in "zh", "en":
+            self.assertRegex(fix[language], "systemctl start trib-online.*journalctl -u trib-online")
+
     def test_the_account_works_in_another_store(self):
         account = self.call("POST", "/v1/cards", *self.registration())[1]["account"]
         self.chain.wait_booked()

@@ -66,6 +66,16 @@ class Refusals(MachineCase):
         self.expect(1, "For a new chain: trib-hq setup",
                     "echo '[hq]' >/run/hq.conf && tribctl doctor --config /run/hq.conf")
 
+    def test_the_doctor_names_the_unit_of_online_and_that_of_a_store(self):
+        for name in "online", "store":
+            with self.subTest(name):
+                config = f"/etc/tributary/{name}.conf"
+                self.there(f"mkdir /run/{name} && touch /run/{name}/certificate.bin")
+
+                self.expect(1, f"systemctl start trib-{name}.",
+                            f"trap 'rm {config}' EXIT; printf '[store]\\ndata_dir = /run/{name}\\n' >{config}; "
+                            f"tribctl -o json doctor --config {config}")
+
     def test_wrong_values_are_refused(self):
         for option, values in {"time-zone": ("Shanghai", "CET", "Asia", "../etc/passwd"),
                                "address": ("https://hq.lan", "hq.lan:7405", "0.0.0.0", "::", "10.0.0.256", "a b", ""),
