@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "common/io/date.h"
 #include "common/io/doctor/daemons.h"
@@ -30,6 +31,7 @@ static void check_disk(const struct store *s, json_t *f)
 {
 	const struct agent_disk *d = &s->agent->disk;
 	const char *code = "disk_low";
+	struct stat st;
 
 	if (d->level == 0) {
 		doctor_check_room(f, s->data_dir, d->reserve_bytes, stops[0]);
@@ -37,9 +39,10 @@ static void check_disk(const struct store *s, json_t *f)
 	}
 	if (d->free_bytes > d->reserve_bytes + d->reserve_bytes / 4)
 		code = "disk_used_up"; /* U5 or U6 of agent_disk.h */
-	doctor_add(f, DOCTOR_PROBLEM, "disk", code, "{s:I, s:I, s:s, s:s}", "free_bytes",
+	doctor_add(f, DOCTOR_PROBLEM, "disk", code, "{s:I, s:I, s:s, s:s, s:o*}", "free_bytes",
 		   (json_int_t)d->free_bytes, "reserve_bytes", (json_int_t)d->reserve_bytes,
-		   "stops", stops[d->level], "dir", s->data_dir);
+		   "stops", stops[d->level], "dir", s->data_dir, "device",
+		   stat(s->data_dir, &st) == 0 ? json_integer((json_int_t)st.st_dev) : NULL);
 }
 
 static size_t add_clock(struct doctor_clock *list, size_t n, enum doctor_clock_of of,

@@ -530,8 +530,7 @@ class Heartbeats(AlertsCase):
         self.assertEqual([message["type"] for message in notices], ["removed"])
 
 
-@pytest.mark.extended
-class Disks(AlertsCase):
+class DisksCase(AlertsCase):
     @classmethod
     def setUpClass(cls):
         cls.addClassCleanup(private_mounts())
@@ -554,6 +553,9 @@ class Disks(AlertsCase):
         size = shutil.disk_usage(folder).used + (mib << 20)
         subprocess.run(["mount", "-o", f"remount,size={size}", folder], check=True)
 
+
+@pytest.mark.extended
+class Disks(DisksCase):
     def test_postgresql_s_own_disk_is_a_finding_a_metric_and_one_message(self):
         folder = self.chain.sql("SHOW data_directory")[0][0]
         with self.stopped(self.hq):
@@ -585,7 +587,7 @@ class Disks(AlertsCase):
         self.leave_free(folder, 0)
         during = self.news(6)
 
-        self.assertEqual((during, self.status), ({"it": [["disk_low", "sync_no_room"]]}, 1))
+        self.assertEqual((during, self.status), ({"it": [["disk_low"]]}, 1))
 
     def test_a_store_s_disk_is_reported_before_the_store_stops_selling(self):
         store = self.chain.store("0201")
@@ -600,3 +602,56 @@ class Disks(AlertsCase):
             self.leave_free(store["data"], 8000)
 
         self.assertEqual(during, {"it": [["store_disk_near"]], "west": [["store_disk_near"]]})
+
+
+@pytest.mark.extended
+class AllInOneDisk(DisksCase):
+    staff = {}
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.online = cls.chain.add_online()  # only while the chain has no users
+        for name, role in AlertsCase.staff.items():
+            cls.hire(name, role)
+
+    def share_one_disk(self, *nodes):
+        """Returns the disk's folder."""
+        disk = pathlib.Path(self.chain.dir, "disk")
+        disk.mkdir()
+        self.move_to_own_disk(disk)
+        for node in nodes:
+            with self.stopped(node):
+                subprocess.run(["sh", "-ec", 'cp -a "$0" "$1"; mount --bind "$1" "$0"', node["data"],
+                                disk / node["name"]], check=True)
+                self.disks.append(node["data"])
+        return disk
+
+    def wait_troubled(self, *stores):
+        wait_until(lambda: {f["store"] for f in self.expect(200, "admin", "GET doctor")["findings"]
+                            if f["code"] == "store_troubled"} == set(stores))
+
+    def test_a_full_disk_is_one_finding_and_hides_no_other_disk(self):
+        own, remote = [self.chain.relay(1), self.chain.store("0101")], self.chain.store("0201")
+        disk = self.share_one_disk(self.hq, *own, self.online)
+        with self.stopped(remote):
+            self.move_to_own_disk(remote["data"])
+        self.setUp()
+        self.machine += own
+        self.env = {"RUNTIME_DIRECTORY": self.chain.dir}
+        self.begin(east=1)
+
+        self.leave_free(disk, 0)
+        self.wait_troubled("0101", "ONLINE")
+        self.leave_free(disk, 0)  # the stores have deleted their ballast
+        full = self.news(4)
+        self.leave_free(remote["data"], 20)
+        self.wait_troubled("0101", "ONLINE", "0201")
+        other = self.news(3)
+        self.leave_free(disk, 8000)
+        self.wait_troubled("0201")
+        after = self.news(5)
+
+        self.assertEqual(full["it"], [["disk_low"]])
+        self.assertIn("store_troubled", full["east"][0], "a region's recipient gets nothing about HQ's disk")
+        self.assertEqual((other, after["it"]), ({"it": [["store_disk_near", "store_troubled"]]}, [["-disk_low"]]))
