@@ -12,8 +12,10 @@
 
 #include "common/io/encode.h"
 #include "common/io/fault.h"
+#include "common/io/language.h"
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
+#include "common/io/log.h"
 #include "common/io/xalloc.h"
 
 #define TIMEOUT_S 30.
@@ -66,14 +68,18 @@ static void fail(struct enroll_attempt *a, enum enroll_outcome outcome, const ch
 
 static void on_refused(struct enroll_attempt *a, const char *refused)
 {
-	static const struct {
+	const struct {
 		const char *refused, *meaning;
 		enum enroll_outcome outcome;
 	} known[] = {
-		{ "used_code", "another machine has used this token", ENROLL_USED },
-		{ "expired_code", "this token has expired, or a newer one has replaced it",
+		{ "used_code", T("another machine has used this token", "该令牌已被另一台机器使用"),
+		  ENROLL_USED },
+		{ "expired_code",
+		  T("this token has expired, or a newer one has replaced it",
+		    "该令牌已过期，或已被新令牌取代"),
 		  ENROLL_EXPIRED },
-		{ "bad_code", "HQ does not know this token", ENROLL_UNKNOWN },
+		{ "bad_code", T("HQ does not know this token", "总部没有这个令牌"),
+		  ENROLL_UNKNOWN },
 	};
 	const char *noun = a->options->is_store ? "store" : "region";
 
@@ -83,29 +89,36 @@ static void on_refused(struct enroll_attempt *a, const char *refused)
 	}
 	if (strcmp(refused, "keys_in_use") == 0) {
 		fail(a, ENROLL_FAILED,
-		     "HQ refused: keys_in_use: another machine has the same keys, so one was cloned "
-		     "from the other; remove %.200s/" KEYS_FILE " and run this command again",
+		     T("HQ refused: keys_in_use: another machine has the same keys, so one was cloned "
+		       "from the other; remove %.200s/" KEYS_FILE " and run this command again",
+		       "总部拒绝入网（keys_in_use）：另一台机器有相同的密钥，说明其中一台是克隆的。"
+		       "请删除 %.200s/" KEYS_FILE " 后重新执行本命令"),
 		     a->options->data_dir);
 		return;
 	}
 	if (strcmp(refused, "chain_full") == 0 || strcmp(refused, "region_full") == 0 ||
 	    strcmp(refused, "store_full") == 0) {
 		fail(a, ENROLL_FAILED,
-		     "HQ refused: %s: a limit on the number of hosts is reached, and a new token "
-		     "does not help; run tribctl doctor at HQ",
+		     T("HQ refused: %s: a limit on the number of hosts is reached, and a new token "
+		       "does not help; run tribctl doctor at HQ",
+		       "总部拒绝入网（%s）：主机数量已达上限，更换令牌也无效。"
+		       "请在总部执行 tribctl doctor"),
 		     refused);
 		return;
 	}
 	for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
 		if (strcmp(refused, known[i].refused) == 0) {
 			fail(a, known[i].outcome,
-			     "HQ refused: %s: %s; ask for a new one (tribctl %s %s)", refused,
-			     known[i].meaning, noun,
+			     T("HQ refused: %s: %s; ask for a new one (tribctl %s %s)",
+			       "总部拒绝入网（%s）：%s。请向总部索取新令牌（tribctl %s %s）"),
+			     refused, known[i].meaning, noun,
 			     known[i].outcome == ENROLL_USED ? "replace" : "enroll");
 			return;
 		}
 	}
-	fail(a, ENROLL_FAILED, "HQ refused: %.64s; ask for a new token (tribctl %s enroll)",
+	fail(a, ENROLL_FAILED,
+	     T("HQ refused: %.64s; ask for a new token (tribctl %s enroll)",
+	       "总部拒绝入网（%.64s）。请向总部索取新令牌（tribctl %s enroll）"),
 	     refused, noun);
 }
 
@@ -113,11 +126,13 @@ static const char *refusal_text(int r)
 {
 	switch (r) {
 	case ERR_SIGNATURE:
-		return "the answer was not sealed for this host: it was changed on the way";
+		return T("the answer was not sealed for this host: it was changed on the way",
+			 "应答不是发给本机的，已在传输途中被改动");
 	case ERR_UNKNOWN_KEY:
-		return "the answer is not from the HQ that this code belongs to";
+		return T("the answer is not from the HQ that this code belongs to",
+			 "应答并非来自签发该令牌的总部");
 	default:
-		return "the answer cannot be read";
+		return T("the answer cannot be read", "无法解析应答");
 	}
 }
 
@@ -133,8 +148,8 @@ static void on_reply(struct enroll_attempt *a, const Trib__V1__EnrollReply *repl
 	} else if (r < 0) {
 		fail(a, ENROLL_FAILED, "%s", refusal_text(r));
 	} else if (certificate->has_node != a->options->is_store) {
-		fail(a, ENROLL_FAILED, "this code is for a %s",
-		     certificate->has_node ? "store" : "relay");
+		fail(a, ENROLL_FAILED, T("this code is for a %s", "这是%s的入网令牌"),
+		     certificate->has_node ? T("store", "门店") : T("relay", "中继"));
 	} else {
 		FAULT_POINT("enroll.before_write");
 		r = a->options->write(a->options->data_dir, grant, a->why);
@@ -184,17 +199,20 @@ static void on_end(struct ev_loop *loop, ev_timer *w, int revents)
 		a->ended(a->ctx, a->outcome, a->outcome == ENROLL_DONE ? "" : a->why);
 	else if (a->last_refusal[0] != '\0')
 		fail(a, ENROLL_UNANSWERED,
-		     "still refused after %.0f s: %s; the code is still valid, try again",
+		     T("still refused after %.0f s: %s; the code is still valid, try again",
+		       "%.0f 秒后仍被拒绝（%s）。令牌仍然有效，请重试"),
 		     TIMEOUT_S, a->last_refusal);
 	else if (link_client_is_up(a->client))
 		fail(a, ENROLL_UNANSWERED,
-		     "the request was accepted, but no answer came within %.0f s; the code is "
-		     "still valid, try again",
+		     T("the request was accepted, but no answer came within %.0f s; the code is "
+		       "still valid, try again",
+		       "请求已被接收，但 %.0f 秒内没有应答。令牌仍然有效，请重试"),
 		     TIMEOUT_S);
 	else
 		fail(a, ENROLL_UNANSWERED,
-		     "no answer from %.200s within %.0f s (%s): check the network, the address "
-		     "and the key",
+		     T("no answer from %.200s within %.0f s (%s): check the network, the address "
+		       "and the key",
+		       "%.200s 在 %.0f 秒内没有应答（%s）。请检查网络、地址和密钥"),
 		     a->token.endpoint, TIMEOUT_S, link_end_name(a->last_end));
 }
 
@@ -216,18 +234,22 @@ static void prepare(struct enroll_attempt *a)
 
 	a->lock = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (a->lock < 0)
-		fail(a, ENROLL_FAILED, "cannot open %.400s: %s", dir, strerror(errno));
+		fail(a, ENROLL_FAILED, T("cannot open %.400s: %s", "无法打开 %.400s：%s"), dir,
+		     strerror(errno));
 	else if (flock(a->lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-		fail(a, ENROLL_FAILED, "another enrolment of %.400s is running; wait for its end",
+		fail(a, ENROLL_FAILED,
+		     T("another enrolment of %.400s is running; wait for its end",
+		       "%.400s 正在入网，请等待其结束"),
 		     dir);
 	else if (a->options->is_enrolled(dir))
 		fail(a, ENROLL_FAILED,
-		     "%.400s is enrolled already; a replacement needs an empty data directory",
+		     T("%.400s is enrolled already; a replacement needs an empty data directory",
+		       "%.400s 已经入网；更换主机须使用空的数据目录"),
 		     dir);
 	else if (node_keys_load_or_create(dir, &a->keys, a->why) < 0)
 		finish(a, ENROLL_FAILED);
 	else if (build_request(a) < 0)
-		fail(a, ENROLL_FAILED, "the request cannot be built");
+		fail(a, ENROLL_FAILED, T("the request cannot be built", "无法生成请求"));
 }
 
 static void connect_endpoint(struct enroll_attempt *a)
@@ -244,9 +266,11 @@ static void connect_endpoint(struct enroll_attempt *a)
 	memcpy(config.public_key, a->keys.curve_pub, LINK_KEY_BYTES);
 	memcpy(config.secret_key, a->keys.curve_secret, LINK_KEY_BYTES);
 	if (link_context_create(a->loop, 0, &a->context) < 0)
-		fail(a, ENROLL_FAILED, "cannot start ZeroMQ");
+		fail(a, ENROLL_FAILED, T("cannot start ZeroMQ", "无法启动 ZeroMQ"));
 	else if (link_client_create(a->context, &config, &handler, &a->client) < 0)
-		fail(a, ENROLL_FAILED, "%.200s is not an endpoint [tcp://]HOST:PORT",
+		fail(a, ENROLL_FAILED,
+		     T("%.200s is not an endpoint [tcp://]HOST:PORT",
+		       "%.200s 不是有效的地址，应为 [tcp://]主机:端口"),
 		     a->token.endpoint);
 	sodium_memzero(config.secret_key, sizeof(config.secret_key));
 }
@@ -302,14 +326,18 @@ static bool read_token(const char *text, bool is_store, struct enroll_token *ret
 
 	if (r == ERR_NOT_FOUND)
 		snprintf(err, ENROLL_CLIENT_ERROR_BYTES,
-			 "this is not an enrolment token: a token begins with TRIB-%s-",
+			 T("this is not an enrolment token: a token begins with TRIB-%s-",
+			   "这不是入网令牌。入网令牌以 TRIB-%s- 开头"),
 			 is_store ? "STORE" : "RELAY");
 	else if (r < 0)
 		snprintf(err, ENROLL_CLIENT_ERROR_BYTES,
-			 "the token is cut short or mistyped; copy all of it, and try again");
+			 T("the token is cut short or mistyped; copy all of it, and try again",
+			   "入网令牌不完整或有错字。请完整复制后重试"));
 	else if (ret->is_store != is_store)
 		snprintf(err, ENROLL_CLIENT_ERROR_BYTES,
-			 "this token is for a %s: run trib-%s enroll", is_store ? "relay" : "store",
+			 T("this token is for a %s: run trib-%s enroll",
+			   "这是%s的入网令牌，请执行 trib-%s enroll"),
+			 is_store ? T("relay", "中继") : T("store", "门店"),
 			 is_store ? "relay" : "store");
 	return r == 0 && ret->is_store == is_store;
 }
@@ -321,13 +349,16 @@ static bool read_options(const struct daemon_cli *cli, const struct daemon_args 
 	char why[ENROLL_WHY_BYTES];
 
 	if (enroll_code_parse(args->code, &ret->code, why) < 0)
-		snprintf(err, ENROLL_CLIENT_ERROR_BYTES, "--code: %s", why);
+		snprintf(err, ENROLL_CLIENT_ERROR_BYTES, T("--code: %s", "--code 有误：%s"), why);
 	else if (snprintf(ret->endpoint, sizeof(ret->endpoint), "%s", args->above) >=
 		 (int)sizeof(ret->endpoint))
-		snprintf(err, ENROLL_CLIENT_ERROR_BYTES, "--%s is too long", cli->above);
+		snprintf(err, ENROLL_CLIENT_ERROR_BYTES, T("--%s is too long", "--%s 过长"),
+			 cli->above);
 	else if (z85_parse_key(args->above_key, ret->key) < 0)
 		snprintf(err, ENROLL_CLIENT_ERROR_BYTES,
-			 "--%s-key is not a key in Z85 (40 characters)", cli->above);
+			 T("--%s-key is not a key in Z85 (40 characters)",
+			   "--%s-key 不是 Z85 格式的密钥（40 个字符）"),
+			 cli->above);
 	else
 		return true;
 	return false;
@@ -348,6 +379,9 @@ int enroll_client_main(const struct daemon_cli *cli, const struct daemon_args *a
 	char err[ENROLL_CLIENT_ERROR_BYTES];
 	bool is_enrolled = false;
 
+	/* The answer names each failure, so the link's log lines would only confuse the user. */
+	log_set_level(LOG_LEVEL_CRITICAL);
+	text_set_lang(text_lang_of_environment());
 	if (n_options != (args->token != NULL ? 0 : 3)) {
 		snprintf(err, sizeof(err),
 			 "enroll needs either TOKEN, or --code, --%s and --%s-key", cli->above,
@@ -365,11 +399,13 @@ int enroll_client_main(const struct daemon_cli *cli, const struct daemon_args *a
 	}
 	enroll_code_wipe(&token.code);
 	if (!is_enrolled)
-		fprintf(stderr, "%s: %s\n", cli->program, err);
+		fprintf(stderr, T("%s: %s\n", "%s：%s\n"), cli->program, err);
 	else if (args->is_config_default)
-		printf("enrolled; unless the service runs already, start it: systemctl enable --now %s\n",
+		printf(T("enrolled; unless the service runs already, start it: systemctl enable --now %s\n",
+			 "已入网。如果服务尚未运行，请执行：systemctl enable --now %s\n"),
 		       cli->program);
 	else
-		printf("enrolled; now run: %s --config %s\n", cli->program, args->config);
+		printf(T("enrolled; now run: %s --config %s\n", "已入网。请执行：%s --config %s\n"),
+		       cli->program, args->config);
 	return is_enrolled ? 0 : 1;
 }

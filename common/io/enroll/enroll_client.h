@@ -34,7 +34,8 @@ enum enroll_outcome {
 
 struct enroll_attempt;
 
-/* `why` is one line in English, or "" with ENROLL_DONE. It is valid until the attempt is destroyed. */
+/* `why` is one line in the process's language, which in a daemon is English, or "" with ENROLL_DONE. It is valid until
+ * the attempt is destroyed. */
 typedef void enroll_ended(void *ctx, enum enroll_outcome outcome, const char *why);
 
 /* Start an attempt, which borrows `options`. The loop calls ended() once, within about 30 s, and ended() may destroy
@@ -46,7 +47,7 @@ struct enroll_attempt *enroll_attempt_create(struct ev_loop *loop,
 void enroll_attempt_destroy(struct enroll_attempt *a);
 
 /* Run `PROGRAM enroll` on the default loop, with the command line's token, or its code, endpoint and key. Prints the
- * result and returns the exit status. */
+ * result in the environment's language, turns the log off, and returns the exit status. */
 int enroll_client_main(const struct daemon_cli *cli, const struct daemon_args *args,
 		       const struct enroll_client *options);
 

@@ -29,10 +29,11 @@ class Host:
             f.write(f"[{self.program.rpartition('-')[2]}]\n")
             f.writelines(f"{key} = {value}\n" for key, value in self.settings.items())
 
-    def run(self, *args):
+    def run(self, *args, **env):
         """Run the program to its end; returns (exit status, output)."""
         done = subprocess.run([self.program, *args, "--config", self.config], stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=60, check=False)
+                              env={**os.environ, "LC_ALL": "C.UTF-8", **env}, capture_output=True, text=True,
+                              timeout=60, check=False)
         return done.returncode, done.stdout + done.stderr
 
     def start(self, **env):

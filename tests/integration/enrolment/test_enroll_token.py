@@ -43,6 +43,18 @@ class Tokens(EnrolCase):
         self.expect_refusal(Host(self), token, "another machine has used this token")
         self.assertIn("is enrolled already", first.run("enroll", token)[1])
 
+    def test_the_answer_is_one_line_in_the_user_s_language(self):
+        tokens = {"trib-store": self.issue()["token"],
+                  "trib-relay": self.tribctl("owner", "region", "enroll", 8, *REASON)["token"]}
+
+        for program, token in tokens.items():
+            cut, done, used = (Host(self, program).run("enroll", text, LC_ALL="zh_CN.UTF-8")[1]
+                               for text in (token[:-8], token, token))
+
+            self.assertRegex(cut, rf"\A{program}：入网令牌不完整.*\n\Z")
+            self.assertRegex(done, r"\A已入网.*\n\Z")
+            self.assertRegex(used, rf"\A{program}：.*该令牌已被另一台机器使用.*\n\Z")
+
     def test_an_expired_token_is_refused(self):
         issued = self.issue()
         self.chain.sql("UPDATE trib.enroll_code SET expires_at = now() "
