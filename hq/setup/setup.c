@@ -230,7 +230,7 @@ static void print_console(const json_t *r)
 		       json_text(r, "invitation"));
 	if (has(r, "page"))
 		printf(T("\nMember's page   %s  (it opens once you have set SMS up in the console)\n",
-			 "\n会员中心  %s（在控制台中设置短信后开放）\n"),
+			 "\n会员中心  %s（在管理后台设置短信后开放）\n"),
 		       json_text(r, "page"));
 }
 

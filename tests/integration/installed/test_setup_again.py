@@ -10,7 +10,7 @@ import pytest
 from harness import wait_until
 from installed_chain import WHY, InstalledChain
 from machine import Machine
-from pebble import check_domain
+from pebble import CONSOLE, check_domain
 
 SETUP = "trib-hq setup --name 南溪 --address 10.1.0.1 --time-zone Asia/Shanghai --all-in-one --entity 南溪商贸"
 
@@ -66,3 +66,4 @@ class Live(unittest.TestCase, InstalledChain):
         if not (shutil.which("caddy") and shutil.which("pebble")):
             self.skipTest("Caddy or pebble is not installed")
         check_domain(self, is_page_on=False)
+        self.expect(0, "在管理后台设置短信后开放", f"trib-hq setup --domain {CONSOLE} --lang zh")
