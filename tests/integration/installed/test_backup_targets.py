@@ -106,7 +106,8 @@ class KindsCase(DamageCase):
                 self.sql("UPDATE trib.backup SET trial_at = now()")
                 self.there("trib-backup tend")
             for repository, tag in ((location, "files"), (location, "books"), (f"{location}/copies", "files")):
-                self.there(f"{RESTIC.replace('/srv/backups', repository)} dump --tag {tag} latest / >/dev/null")
+                self.there(f"{RESTIC.replace('/srv/backups', repository)} restore --tag {tag} latest --verify "
+                           "--target /srv/out && rm -r /srv/out")
         return harmless
 
 

@@ -299,6 +299,8 @@ class Target:
                     raise error if isinstance(error, Damaged) else self.damaged(error) from None
 
     def read_back(self, snapshot_id):
+        """Read a whole snapshot, without disk space. `dump` alone would silently leave out a damaged folder."""
+        self.verify("ls", "--no-lock", snapshot_id)
         self.verify("dump", "--no-lock", snapshot_id, "/")
 
     def manifest(self, snapshot):
