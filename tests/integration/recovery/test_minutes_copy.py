@@ -178,12 +178,14 @@ class LastMinute(CopyCase):
         self.lose_and_restore()
         self.chain.wait_books()
         self.replace_lost_hosts()
-        top_up, sale = self.database.json(result.QUARANTINED_SQL)
+        top_up, sale = self.database.json(result.QUARANTINED_SQL, dumped_at="-infinity")
+        older = self.database.json(result.QUARANTINED_SQL, dumped_at="infinity")
 
         self.assertEqual([(e["kind"], e["amount"], e["card"] and e["card"][-3:]) for e in (top_up, sale)],
                          [("top_up", 20000, None), ("sale", 2500, old[-3:])])
         self.assertRegex(result.remedy_of(top_up), "^Open this card again.*Recheck.*never take it off")
         self.assertRegex(result.remedy_of(sale), "^Choose Recheck.*Write off")
+        self.assertEqual({result.remedy_of(entry)[:26] for entry in older}, {"It may have another cause."})
         self.call(self.own, "cards", card_no=new)
         for card, paid in ((new, 500), (old, 4000)):
             self.insist(self.own, "top-ups", card_no=card, paid=paid, tender="cash")

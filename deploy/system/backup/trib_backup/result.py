@@ -14,13 +14,20 @@ WHERE s.code = :'store' AND i.incarnation = :'incarnation'
 
 # The journal's column `amount` is 0 for a quarantined entry, so the amount is read from the field of its body. Entries
 # that only move value for HQ are left out if they wait behind another one. HQ has no card number of an account whose
-# opening is lost.
+# opening is lost. `is_of_loss`: since the dump, the card's first entry has failed for lack of its account or its value.
 QUARANTINED_SQL = """
 SELECT coalesce(json_agg(json_build_object(
     'store', s.code, 'at', trib.rfc3339(e.at), 'exception', q.exception, 'order_no', split_part(e.order_no, ' ', 1),
     'kind', trib.kind_name(e.kind),
     'amount', trib.number_of(trib.field_of(trib.field_of(e.bytes, e.kind), k.amount_field)),
-    'card', a.card_no_masked, 'is_card_lost', q.account IS NOT NULL AND a.account IS NULL, 'is_behind', is_behind
+    'card', a.card_no_masked, 'is_card_lost', q.account IS NOT NULL AND a.account IS NULL, 'is_behind', is_behind,
+    'is_of_loss', q.opened_at > :'dumped_at' AND (
+        SELECT f.detail IN ('account_or_points_missing', 'value_not_held')
+        FROM trib.quarantine f
+        WHERE (f.account, f.store, f.incarnation) = (q.account, q.store, q.incarnation) AND NOT f.is_void
+        ORDER BY f.seq
+        LIMIT 1
+    )
 ) ORDER BY s.code, q.incarnation, q.seq), '[]')
 FROM trib.unbooked q
 JOIN trib.store s ON s.store = q.store
@@ -38,6 +45,9 @@ KINDS = {"sale": ("sale", "消费"), "top_up": ("top-up", "充值"), "refund": (
 
 def remedy_of(entry):
     """The steps for a quarantined entry, in their order."""
+    if not entry["is_of_loss"]:
+        return tr("It may have another cause. Follow the runbook \"HQ could not book an entry\".",
+                  "可能另有原因，请按处置手册《总部有流水无法入账》处理。")
     steps = []
     if entry["is_card_lost"]:
         steps.append(tr("Open this card again, in a store that has not seen it.", "请在未用过此卡的门店重新开卡。"))
@@ -45,10 +55,11 @@ def remedy_of(entry):
         steps.append(tr("It waits for an earlier line of this card, and may be booked with that one.",
                         "它排在此卡前面的流水之后，可能随之一并入账。"))
     if entry["kind"] == "sale":
-        steps.append(tr("Choose Recheck. If the sale still fails, it has spent a lost top-up: choose Write off, enter "
-                        "that top-up again, and take only the amount that was written off from the card.",
-                        "选择“重新审核”。如仍未通过，说明这笔消费用到了已丢失的充值：请选择“核销”，补录那笔充值，"
-                        "再从卡内扣除被核销的金额。"))
+        steps.append(tr("Choose Recheck. If the sale still fails, it has spent a lost top-up: choose Write off. Once "
+                        "that top-up is on the card again, take off only what was written off. If it was paid online, "
+                        "refund only its unspent part at the gateway, and leave the card alone.",
+                        "选择“重新审核”。如仍未通过，说明这笔消费用到了已丢失的充值，请选择“核销”；待那笔充值补录之后，"
+                        "只从卡内扣除被核销的金额。如果那是线上充值，请只在支付渠道退还未消费的部分，不要改动卡内余额。"))
     elif entry["kind"] == "top_up":
         steps.append(tr("Choose Recheck. The customer has paid this money: never take it off the card.",
                         "选择“重新审核”。这是顾客实付的钱，切勿从卡内扣除。"))
@@ -58,12 +69,12 @@ def remedy_of(entry):
     return tr(" ", "").join(steps)
 
 
-def print_quarantined(hq):
-    entries = books.of_hq(hq).json(QUARANTINED_SQL)
+def print_quarantined(hq, dumped_at):
+    entries = books.of_hq(hq).json(QUARANTINED_SQL, dumped_at=dumped_at)
     if entries:
-        print(tr("\nThese entries are quarantined, because they need something that is lost. Handle them in this\n"
-                 "order in the console, under Exceptions:",
-                 "\n以下流水因依赖已丢失的数据而被隔离。请在管理后台的“异常”中按顺序处理："))
+        print(tr("\nThese entries are quarantined, usually because they need something that is lost. Handle them\n"
+                 "in this order in the console, under Exceptions:",
+                 "\n以下流水已被隔离，通常是因为依赖已丢失的数据。请在管理后台的“异常”中按顺序处理："))
     for e in entries:
         kind = tr(*KINDS.get(e["kind"], (e["kind"].replace("_", " "), "其他流水")))
         card = e["card"] or (tr("card: see the receipt", "卡号见小票") if e["is_card_lost"] else "-")
@@ -109,4 +120,4 @@ def print_result(hq, record, stores):
              f"* 用户在 {at} 之后的操作，如备注和申请。所有已批准的许可均已失效。\n"
              f"* {files_at} 之后的用户变更和会员退订。\n"
              "* PostgreSQL 自身的配置和 Barman；如有改动，请重新配置。"))
-    print_quarantined(hq)
+    print_quarantined(hq, manifest["books"]["at"])
