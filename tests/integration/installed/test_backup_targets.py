@@ -152,6 +152,7 @@ class Hourly(DamageCase):
         self.assertIn("trib-backup setup /srv/backups/new-1", self.wait_finding("backup_failed")["detail"])
         self.assertEqual(self.there("trib-backup list").splitlines()[:-1], before)
         self.assertEqual(self.sql("SELECT positions FROM trib.backup WHERE tool = 'restic'"), "")
+        self.assertIn('"daily": 0', self.there("cat /run/trib-backup/schedule.json"))
 
 
 @pytest.mark.extended

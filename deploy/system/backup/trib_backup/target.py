@@ -24,8 +24,8 @@ import time
 import urllib.parse
 from pathlib import Path
 
-from .system import (CACHE_DIR, RUN_DIR, SETTINGS_DIR, Failure, ask, is_own_host, process_options, read_json, run, tr,
-                     write_file)
+from .system import (CACHE_DIR, RUN_DIR, SETTINGS_DIR, Failure, ask, is_own_host, process_options, read_json, run, say,
+                     tr, write_file)
 
 DEFAULT = "/var/backups/tributary"
 SETTINGS = SETTINGS_DIR / "settings.json"
@@ -42,9 +42,11 @@ CAUSES = ((r"Permission denied \(", "the user or the password is wrong", "用户
           ("Could not resolve hostname|no such host", "its name does not resolve", "域名无法解析"),
           ("(?i)signature we calculated|Access ?Key ?Id", "the AccessKey is wrong", "AccessKey 不正确"),
           ("permission denied", "this user may not use that folder", "该用户无权使用此目录"))
-# What restic says of a file whose bits have changed. The last ones are about its key file, which has no checksum.
-DAMAGE = ("invalid data returned|ciphertext verification failed|is damaged|contains errors|LoadIndex|Unmarshal"
-          "|supported KDF|crypto.KDF|panic: runtime error")
+MISSING = "(?i:no such file|does not exist)"
+# What restic says of a file that is missing or has changed. The last line is about its key file, which has no checksum.
+DAMAGE = (rf"(<(data|index|snapshot)/\w+>|pack \w+:).*{MISSING}|not found in (the )?(index|repository)"
+          "|invalid data returned|ciphertext verification failed|is damaged"
+          "|Unmarshal|supported KDF|crypto.KDF|panic: runtime error")
 
 
 class NoBackups(Failure):
@@ -260,8 +262,11 @@ class Target:
         write_file(KNOWN_HOSTS, KNOWN_HOSTS.read_text("utf-8") + line)
 
     def snapshots(self, timeout=PATIENCE_S):
-        found = json.loads(self.restic("snapshots", "--json", "--no-lock", timeout=timeout).stdout)
-        return [{"tags": [], **snapshot} for snapshot in found or []]
+        done = self.restic("snapshots", "--json", "--no-lock", timeout=timeout)
+        if "load snapshot" in done.stderr:
+            say(f"warning: a backup in {self.location} cannot be read, and is left out",
+                f"注意：{self.location} 中有一份备份无法读取，已跳过")
+        return [{"tags": [], **snapshot} for snapshot in json.loads(done.stdout) or []]
 
     def create(self):
         self.restic("init", timeout=PATIENCE_S)
@@ -285,18 +290,12 @@ class Target:
         self.back_up(["machine", f"no={number}"], RUN_DIR / "machine", timeout=PATIENCE_S)
 
     def verify(self, *arguments):
-        """Run a command of restic that only reads, without the cache, which would hide damage. If it fails twice while
-        the target answers, the target is damaged."""
-        for is_last_attempt in (False, True):
-            try:
-                self.restic("--no-cache", *arguments, stdout=subprocess.DEVNULL)
-                return
-            except Locked:
-                raise
-            except Failure as error:
-                self.snapshots()
-                if is_last_attempt:
-                    raise error if isinstance(error, Damaged) else self.damaged(error) from None
+        """Run a command of restic that only reads, without the cache, which would hide damage. A network's disk that is
+        away for a moment looks damaged too, so that counts only the second time."""
+        with contextlib.suppress(Damaged):
+            self.restic("--no-cache", *arguments, stdout=subprocess.DEVNULL)
+            return
+        self.restic("--no-cache", *arguments, stdout=subprocess.DEVNULL)
 
     def read_back(self, snapshot_id):
         """Read a whole snapshot, without disk space. `dump` alone would silently leave out a damaged folder."""
