@@ -70,6 +70,17 @@ class Made(CopyCase):
         self.there("trib-backup tend")
         wait_until(lambda: "backup_copy_old" not in self.findings(), 90)
 
+    def test_copies_go_on_after_a_change_of_the_target_has_failed(self):
+        self.there("mkdir /srv/late && printf '#!/bin/sh\\ncase $* in *check) exit 1; esac\\n"
+                   "exec /usr/bin/restic \"$@\"\\n' >/srv/late/restic && chmod +x /srv/late/restic")
+        self.there("trib-backup tend")
+        self.expect(1, "", "PATH=/srv/late:$PATH trib-backup setup /srv/other")
+        last = self.copies()[-1]
+
+        self.copy()
+
+        self.assertGreater(self.copies()[-1], last)
+
     def test_a_lock_of_a_killed_process_does_not_cost_a_copy(self):
         self.there(f"{COPIES} prune & until ls /srv/backups/copies/locks | grep -qx '[0-9a-f]*'; do :; done; "
                    "kill -9 $!; wait")

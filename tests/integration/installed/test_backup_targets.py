@@ -116,6 +116,7 @@ class KindsOfBackups(KindsCase):
     def test_each_is_reported_within_a_day_and_a_restore_finds_the_new_backups(self):
         self.assertEqual(self.damage_in_turn("", self.common_kinds()), [])
         before = self.balance()
+        self.there("rm -r /srv/backups/{config,data,new-1,new-2,new-4}")
 
         printed = self.lose_and_restore()  # with the first target's name
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import datetime
+import functools
 import grp
 import json
 import os
@@ -12,14 +13,14 @@ from pathlib import Path
 
 from . import books, recent, services
 from .system import CONFIG_DIR, RUN_DIR, SETTINGS_DIR, Failure, read_json, run, tr, write_file
-from .target import (DUMP, MANIFEST, PATIENCE_S, Damaged, Incomplete, NoBackups, NoSpace, is_younger, last_number,
-                     of_kind, value_of)
+from .target import (DUMP, MANIFEST, PATIENCE_S, Damaged, Incomplete, NoBackups, NoSpace, Target, is_younger,
+                     last_number, of_kind, value_of)
 
 KEEP = ("--keep-hourly", "48", "--keep-daily", "35")
 KEEP_S = 35 * 86400
 KEEP_MANUAL = 5
 STOPPED = SETTINGS_DIR / "stopped.json"
-NEWEST = SETTINGS_DIR / "newest.json"  # the target of the last dump, and the books' part of its manifest
+NEWEST = SETTINGS_DIR / "newest.json"  # by target: the books' part of its last backup's manifest
 NUMBER = SETTINGS_DIR / "number"  # of this machine's last backup or copy; written before that is made
 CHECKED = RUN_DIR / "checked"  # since the boot, the target has shown that this machine was not put back
 CLONED = SETTINGS_DIR / "cloned"  # the machine's number, once it has seen a clone's backup while it ran
@@ -100,14 +101,16 @@ def save_books(target, hq):
 
 
 def keep_newest(target, saved_books):
-    """From now on, the minute's copies continue this dump."""
-    write_file(NEWEST, json.dumps({"location": target.location, "books": saved_books}))
+    """From now on, the minute's copies continue this dump. Until a new target is this machine's, the old one gets
+    copies too."""
+    own = Target.load()
+    kept = {own.location: read_newest(own)} if own and read_newest(own) else {}
+    write_file(NEWEST, json.dumps({**kept, target.location: saved_books}))
 
 
 def read_newest(target):
     """What keep_newest() was given for this target, or None."""
-    newest = read_json(NEWEST)
-    return newest["books"] if newest is not None and newest["location"] == target.location else None
+    return (read_json(NEWEST) or {}).get(target.location)
 
 
 def take_number(above=0):
@@ -239,7 +242,8 @@ def make_backup(target, hq, *tags, checks_books=False, frees_space=False):
     saved_books = save_books(target, hq)
     with FILES_LOCK:
         # If this backup fails, a copy of the dump before may have to use these files. The next copy reports a failure.
-        recent.write(hq, recent.earlier_cut(saved_books["cut"], (read_newest(target) or saved_books)["cut"]))
+        cuts = [saved["cut"] for saved in (saved_books, *(read_json(NEWEST) or {}).values())]
+        recent.write(hq, functools.reduce(recent.earlier_cut, cuts))
         number = take_number(last_number(snapshots, "files"))
         made = save_files(target, saved_books, number, *tags)
         keep_newest(target, saved_books)

@@ -36,6 +36,7 @@ DUMP = "books.dump"
 KEY_ALPHABET = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789"  # without the characters that look alike
 KEY_CHARACTERS = 24  # 120 bits
 NETWORK_FILE_SYSTEMS = {"nfs", "nfs4", "cifs", "smb3", "fuse.sshfs"}
+SUCCESSOR_GAP = 3  # so many of a target's successors in a row may have been deleted
 PATIENCE_S = 120  # for an answer that needs no transfer
 INCOMPLETE = 3  # restic's status if it has made a snapshot without some files
 CAUSES = ((r"Permission denied \(", "the user or the password is wrong", "用户名或密码不正确"),
@@ -317,3 +318,43 @@ class Target:
                 if loading.poll() is None:  # otherwise pg_restore's own error is the cause
                     loading.kill()
                     raise
+
+
+def is_absent(error):
+    """Whether the target has answered that there is no such repository."""
+    return isinstance(error, NoBackups) and re.search(MISSING, str(error)) is not None
+
+
+def list_successors(first):
+    """The successors of a target that have backups."""
+    found, candidate, gap = [], first, 0
+    while gap <= SUCCESSOR_GAP:
+        candidate, gap = candidate.successor(), gap + 1
+        try:
+            candidate.snapshots()
+            found, gap = [*found, candidate], 0
+        except (Damaged, WrongKey, NoBackups) as error:
+            gap = gap if isinstance(error, NoBackups) else 0
+            if not is_absent(error):
+                say(f"warning: {candidate.location} may have newer backups: {error}",
+                    f"注意：{candidate.location} 中可能有更新的备份：{error}")
+    return found
+
+
+def find_newest(first):
+    """The operator's note may name backups that were damaged, and have been begun anew. Returns the target that has the
+    newest backup or copy."""
+    try:
+        first.snapshots()
+    except (Damaged, WrongKey, NoBackups) as error:
+        if isinstance(error, NoBackups) and not is_absent(error):
+            raise
+    successors, places = list_successors(first), {}
+    for candidate in [first, *successors] if successors else []:
+        for repository in (candidate, candidate.copies()):
+            with contextlib.suppress(Damaged, WrongKey, NoBackups):
+                places |= {s["id"]: (s, candidate) for s in of_kind(repository.snapshots(), "files")}
+    newest = places[by_age(s for s, _ in places.values())[-1]["id"]][1] if places else first
+    if newest is not first:
+        say(f"the backups have moved to {newest.location}", f"备份已改存到 {newest.location}")
+    return newest
