@@ -67,8 +67,12 @@ class Twice(BackupCase, InstalledChain):
         self.there(f"echo | {RESTIC} backup --stdin --tag machine,no=1")  # as the earlier restore has done
         self.there("systemctl -q disable --now trib-{hq,relay,store} trib-{backup,alerts}.timer && "
                    f"systemctl stop 'postgresql@*' && {WIPE} && /usr/after-install")
+        self.there("mkdir /srv/half && printf '#!/bin/sh\\n/usr/bin/pg_createcluster \"$@\"; rm -r /etc/postgresql/*; "
+                   "exit 1\\n' >/srv/half/pg_createcluster && chmod +x /srv/half/pg_createcluster")
+        restore = f"RECOVERY_KEY={key} trib-backup restore /srv/backups --backup {backup}"
 
-        self.there(f"RECOVERY_KEY={key} trib-backup restore /srv/backups --backup {backup}")
+        self.expect(1, "not finished", f"PATH=/srv/half:$PATH {restore}")  # as if a power cut had ended that program
+        self.there(restore)
 
         self.assertEqual(self.sql("SELECT hq_epoch FROM trib.chain"), "3")
         self.assertEqual([(s["incarnation"], s["state"]) for s in self.tribctl("store list")], [(3, "online")])

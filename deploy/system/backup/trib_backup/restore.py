@@ -26,6 +26,7 @@ from .system import (CACHE_DIR, CONFIG_DIR, SETTINGS_DIR, Failure, check_room, i
 from .target import by_age, is_younger, last_number, machine_of, of_kind, value_of
 
 RECORD = SETTINGS_DIR / "restore.json"
+NEW_CLUSTER = SETTINGS_DIR / "new-cluster.json"
 STAGE = CACHE_DIR / "restore"
 DATABASE_DIR = Path("/var/lib/postgresql")
 APT_REPOSITORY = Path("/var/lib/trib-repository")
@@ -297,16 +298,24 @@ def restore_files(target, record):
 
 # ---- books ----
 
-def create_cluster(version):
-    run("pg_createcluster", "--locale", "C.UTF-8", "--port", "5432", version, "main")
+def ensure_cluster(version):
+    """Create a cluster at port 5432, unless there is one. pg_createcluster cannot continue after it was killed, so the
+    folders that it was about to make are noted."""
+    for folder in read_json(NEW_CLUSTER) or []:
+        remove(Path(folder))
+    if find_cluster() is None:
+        folders = (Path(f"/etc/postgresql/{version}/main"), DATABASE_DIR / f"{version}/main")
+        write_file(NEW_CLUSTER, json.dumps([str(folder) for folder in folders if not folder.exists()]))
+        run("pg_createcluster", "--locale", "C.UTF-8", "--port", "5432", version, "main")
+        os.sync()
+    NEW_CLUSTER.unlink(missing_ok=True)
     os.sync()
 
 
 def unpack_cluster(cluster_file):
     """Replace the cluster's data by Barman's."""
     version = run("tar", "-xOf", cluster_file, "./PG_VERSION")
-    if find_cluster() is None:
-        create_cluster(version)
+    ensure_cluster(version)
     found, name, folder = find_cluster()
     if found != version:
         raise Failure(tr(f"{cluster_file} needs PostgreSQL {version} at port 5432, and this machine has {found}",
@@ -327,8 +336,7 @@ def need_dump(saved):
 
 
 def load_own_cluster(target, saved):
-    if find_cluster() is None:
-        create_cluster(books.newest_version())
+    ensure_cluster(books.newest_version())
     if "tributary" in list_databases() and books.as_superuser("tributary").has_books():
         return  # an earlier run has committed them
     server = books.as_superuser("postgres")
