@@ -204,9 +204,9 @@ const ADVICE = {
       'addresses and rotate their secrets. Ask the stores whether they have these devices.',
   ],
   machine_restored: [
-    '该机器上的门店已更换主机并释放余额，未经审批。这些门店在备份之后的交易已丢失，请对照小票和支付渠道账单补录。',
-    'The stores on that machine got new hosts, and their value was released, without approval. What they did after ' +
-      'the backup is lost: enter it again from receipts and the gateways’ bills.',
+    '总部主机已从备份恢复，或在回滚到快照后继续使用，未经审批。该机器上的门店在备份或快照之后的交易已丢失，请对照小票和支付渠道账单补录。',
+    'HQ’s machine was restored, or has gone on from a snapshot, without approval. What its own stores did after the ' +
+      'backup or snapshot is lost: enter it again from receipts and the gateways’ bills.',
   ],
   parser_killed: [
     '读取该文件的程序试图越权操作，已被终止，没有接触到密钥，也没有改动数据。请查明文件来源，不要用其他程序打开，并请运维人员安装系统安全更新。',
