@@ -133,6 +133,8 @@ class KindsOfCopies(KindsCase):
 @pytest.mark.extended
 class OtherKinds(KindsCase):
     def test_each_is_reported_within_a_day_or_spoils_no_backup(self):
+        self.sql("CREATE TABLE trib.zz AS SELECT md5(n::text) FROM generate_series(1, 600000) n;"  # in all dumps
+                 ' ALTER TABLE trib.zz OWNER TO "trib-hq"')
         kinds = {"lock": lambda r: self.there(f"echo x >{r}/locks/{'ab' * 32}"), "dump": self.damage_dump,
                  "snapshot": lambda r: self.flip_first(f"{r}/snapshots"),
                  "a pack's header": lambda r: self.flip_first(f"{r}/data", -10)}
