@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/fault.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/wants/wants_rows.h"
@@ -276,6 +277,8 @@ static void on_done(void *ctx, int err, const char *message)
 	struct hq_wants *w = ctx;
 	struct wants_write *list = w->writing;
 
+	if (err == 0 && list != NULL)
+		FAULT_POINT("hq.after_wants_written");
 	w->writing = NULL;
 	w->is_writing = false;
 	if (err == ERR_AGAIN && list != NULL) {

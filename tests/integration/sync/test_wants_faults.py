@@ -26,7 +26,7 @@ class Faults(WantsCase):
     def test_a_grant_that_was_committed_is_sent_after_a_crash(self):
         card = "60010001"
         lot = self.pool(card, 1000)
-        os.environ["TRIB_FAULT"] = "hq.after_commit:1"
+        os.environ["TRIB_FAULT"] = "hq.after_wants_written:1"
         try:
             self.restart_hq()
         finally:
