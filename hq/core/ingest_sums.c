@@ -6,6 +6,7 @@
 #include "common/core/ledger/tier_status.h"
 #include "common/core/money.h"
 #include "hq/core/ingest_private.h"
+#include "hq/core/put_back.h"
 
 static void note_way(int64_t sum, int64_t *min, int64_t *max)
 {
@@ -294,7 +295,7 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 
 	row->amount = entry_amount(e);
 	add_moves(g, e, day);
-	if (entry_refund(e) != NULL || (entry_refund_top_up(e) != NULL && entry_by_balance(e) > 0))
+	if (put_back_is_possible(e))
 		out->refunds[out->n_refunds++] = e;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;

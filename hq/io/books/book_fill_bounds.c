@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "hq/core/put_back.h"
+
 bool book_fill_returned(const struct ingest_group *g, struct pg_params *p)
 {
 	const struct holding_delta *all = (const void *)g->holdings.rows;
@@ -42,69 +44,24 @@ static void put_numbers(struct pg_buffer **columns, size_t n_columns, const int6
 		pg_field_i64(columns[i], row[i]);
 }
 
-/* What an entry refunds of its sale's services (B43), in fen. */
-struct services_back {
-	int64_t amount;
-	int64_t off; /* all discounts and points of that refund */
-};
-
-/* False: nothing. A refund at the seller's cost counts in full, whatever lines it names. */
-static bool services_back_of(const Trib__V1__Entry *e, struct services_back *ret)
+static void put_row_back(void *columns, struct put_back x)
 {
-	const Trib__V1__Refund *b = entry_refund(e);
-	bool is_own = entry_revenue_store(e) == e->node;
-
-	if (b == NULL || (is_own && b->for_services == 0))
-		return false;
-	*ret = (struct services_back){ .amount = is_own ? b->for_services : b->amount,
-				       .off = refund_off(b) };
-	return true;
-}
-
-static int64_t by_hq_of(const Trib__V1__Entry *e)
-{
-	return entry_refund(e) != NULL ? refund_off_by_hq(entry_refund(e)) : 0;
+	put_numbers(columns, 6,
+		    (const int64_t[]){ x.receipt.store, x.receipt.incarnation, x.receipt.seq, x.lot,
+				       x.fen, x.principal });
 }
 
 bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 {
 	bool is_apart = g->late != NULL && late_refunds_twice(g->late, g->verdict);
-	Trib__V1__SliceBack **back;
-	struct services_back services;
 	struct pg_buffer *columns[6];
 	size_t n = 0;
 
 	for (size_t i = 0; i < g->n_refunds; i++)
-		n += entry_slices_back(g->refunds[i], &back) +
-		     services_back_of(g->refunds[i], &services) + (by_hq_of(g->refunds[i]) > 0);
+		n += put_back_visit(g->refunds[i], NULL, NULL);
 	begin_numbers(p, columns, 6, n);
-	for (size_t i = 0; i < g->n_refunds; i++) {
-		size_t n_back = entry_slices_back(g->refunds[i], &back);
-		int64_t sign = g->refunds[i]->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1;
-		struct receipt_change c;
-
-		(void)receipt_change_of(g->refunds[i], &c);
-		if (services_back_of(g->refunds[i], &services))
-			put_numbers(columns, 6,
-				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq, 0,
-						       sign * services.amount,
-						       sign * services.off });
-		if (by_hq_of(g->refunds[i]) > 0)
-			put_numbers(columns, 6,
-				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq,
-						       -entry_revenue_store(g->refunds[i]),
-						       sign * by_hq_of(g->refunds[i]), 0 });
-		for (size_t k = 0; k < n_back; k++) {
-			const Trib__V1__SliceBack *s = back[k];
-			int64_t lot = lot_uncredit(s->lot);
-			int64_t fen = sign * (s->principal + s->bonus + s->expired_bonus);
-			int64_t principal = s->lot == lot ? sign * s->principal : 0;
-
-			put_numbers(columns, 6,
-				    (const int64_t[]){ c.key.store, c.key.incarnation, c.key.seq,
-						       lot, fen, principal });
-		}
-	}
+	for (size_t i = 0; i < g->n_refunds; i++)
+		(void)put_back_visit(g->refunds[i], put_row_back, columns);
 	pg_value_i64(p, is_apart ? entry_holder(g->late) : 0);
 	return n > 0;
 }
