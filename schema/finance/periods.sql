@@ -134,8 +134,25 @@ LANGUAGE sql STABLE AS $$
 	GROUP BY store
 $$;
 
--- Returns the SHA-256 of a month's postings, settlement, VAT rates and costs (B123). Hashes of closed months are
--- stored, so the hashed text must never change. A month without rates or costs adds nothing to it.
+-- Returns the hashes of the days that trib.save_membership_days() has saved of each store's memberships in those months.
+CREATE OR REPLACE FUNCTION trib.membership_hashes(month date)
+RETURNS TABLE (store integer, hash bytea)
+LANGUAGE sql STABLE AS $$
+	SELECT store, sha256(convert_to(
+		string_agg(
+			concat_ws(' ', store, incarnation, seq, c.month - $1, lower(days) - $1, upper(days) - $1),
+			',' ORDER BY incarnation, seq, c.month, days
+		),
+		'UTF8'
+	))
+	FROM trib.membership_closed c
+	CROSS JOIN unnest(paid_days) days
+	WHERE c.month BETWEEN trib.closed_from($1) AND $1
+	GROUP BY store
+$$;
+
+-- Returns the SHA-256 of a month's postings, settlement, VAT rates, costs and memberships' days (B123). Hashes of closed
+-- months are stored, so the hashed text must never change. A month without one of the last three adds nothing for it.
 CREATE OR REPLACE FUNCTION trib.period_hash(month date) RETURNS bytea LANGUAGE sql STABLE AS $$
 	SELECT sha256(
 		coalesce(
@@ -190,6 +207,8 @@ CREATE OR REPLACE FUNCTION trib.period_hash(month date) RETURNS bytea LANGUAGE s
 					FROM trib.vat_rates_in($1)
 					UNION ALL
 					SELECT 4, store, hash FROM trib.cost_hashes($1)
+					UNION ALL
+					SELECT 5, store, hash FROM trib.membership_hashes($1)
 				) x
 			),
 			''
