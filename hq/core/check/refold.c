@@ -197,6 +197,7 @@ static int add_refund(struct refold *r, const Trib__V1__Entry *e,
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER || e->node == 0)
 		refold_receipt_moved(receipt, 0, booking);
 	receipt->refunded += c.amount;
+	receipt->points_returned += late_points_back(e);
 	if (receipt->refunded < 0) {
 		*ret_why = "more of a receipt is undone than was refunded";
 		return ERR_INVALID;

@@ -134,6 +134,11 @@ struct refold_decided {
 		returned[3]; /* principal, bonus and points, since it was taken over last */
 	bool is_merged, is_taken_over, is_waiting, is_sent_back, is_closed; /* the account */
 	bool is_card_taken;
+	struct refold_takeover { /* the card's last */
+		uint8_t account[ACCOUNT_ID_BYTES];
+		int32_t store;
+		bool is_waiting;
+	} takeover;
 	uint64_t row_hash;
 	bool is_seen;
 };
@@ -154,7 +159,7 @@ struct refold_quarantine {
 
 struct refold_receipt { /* a sale or top-up that was refunded, in part or whole, or that moved */
 	struct refold_position key;
-	int64_t refunded; /* less what was undone */
+	int64_t refunded, points_returned; /* less what was undone */
 	int16_t kind; /* that the receipt's entry must have */
 	bool has_moved, is_seen;
 	int32_t holder; /* if has_moved: the node that has the receipt */

@@ -157,6 +157,9 @@ static void take_issue(struct refold *r, const Trib__V1__Entry *e, const struct 
 	d = decided_at(r, e->card.data);
 	d->is_card_taken = true;
 	d->taken_no = e->decision->no;
+	memcpy(d->takeover.account, e->account.data, ACCOUNT_ID_BYTES);
+	d->takeover.store = x->store;
+	d->takeover.is_waiting = x->is_waiting;
 	memset(d->taken, 0, sizeof(d->taken));
 	memset(d->returned, 0, sizeof(d->returned));
 	add_amounts(e, 1, d->taken);

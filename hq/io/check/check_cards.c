@@ -6,7 +6,7 @@
 #include "hq/io/check/check_run.h"
 #include "hq/io/check/check_cards.sql.h"
 
-#define TEXT_BYTES 320
+#define TEXT_BYTES 448
 
 static const char *describe(struct check_run *c, const struct refold_decided *d,
 			    const uint8_t *root, char ret[TEXT_BYTES])
@@ -22,12 +22,18 @@ static const char *describe(struct check_run *c, const struct refold_decided *d,
 		check_account_text(root, into), d->pin_no, d->is_closed ? ", closed" : "");
 
 	if (d->is_taken_over || d->is_card_taken || d->is_waiting || d->is_sent_back)
+		n += snprintf(ret + n, TEXT_BYTES - (size_t)n,
+			      ", taken over %d/%d, back %d, old system %d, in %" PRId64 "/%" PRId64
+			      "/%" PRId64 ", out %" PRId64 "/%" PRId64 "/%" PRId64,
+			      d->is_taken_over, d->is_card_taken, d->is_sent_back,
+			      d->is_waiting || d->is_sent_back ? d->store : -1, d->taken[0],
+			      d->taken[1], d->taken[2], d->returned[0], d->returned[1],
+			      d->returned[2]);
+	if (d->is_card_taken && n < TEXT_BYTES)
 		snprintf(ret + n, TEXT_BYTES - (size_t)n,
-			 ", taken over %d/%d, back %d, old system %d, in %" PRId64 "/%" PRId64
-			 "/%" PRId64 ", out %" PRId64 "/%" PRId64 "/%" PRId64,
-			 d->is_taken_over, d->is_card_taken, d->is_sent_back,
-			 d->is_waiting || d->is_sent_back ? d->store : -1, d->taken[0], d->taken[1],
-			 d->taken[2], d->returned[0], d->returned[1], d->returned[2]);
+			 ", by decision %" PRIu64 " for %s at %d/%d", d->taken_no,
+			 check_account_text(d->takeover.account, of), d->takeover.store,
+			 d->takeover.is_waiting);
 	return ret;
 }
 
@@ -67,6 +73,13 @@ static void compare_row(struct check_run *c, const struct pgcursor *row)
 	for (int i = 0; i < 3 && found.is_card_taken; i++) {
 		found.taken[i] = pgc_int(row, DECIDED_PRINCIPAL + i);
 		found.returned[i] = pgc_int(row, DECIDED_BACK_PRINCIPAL + i);
+	}
+	if (found.is_card_taken) {
+		found.taken_no = (uint64_t)pgc_int(row, DECIDED_TAKEN_NO);
+		memcpy(found.takeover.account, pgc_bytes(row, DECIDED_TAKEN_ACCOUNT, &len),
+		       ACCOUNT_ID_BYTES);
+		found.takeover.store = (int32_t)pgc_int(row, DECIDED_TAKEN_STORE);
+		found.takeover.is_waiting = pgc_int(row, DECIDED_TAKEN_IS_WAITING);
 	}
 	compare(c, pgc_bytes(row, DECIDED_ID, &len), &found, pgc_bytes(row, DECIDED_ROOT, &len));
 }

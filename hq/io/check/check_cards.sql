@@ -3,12 +3,13 @@
 -- fragment: DECIDED_COLUMNS
 id, c.account, coalesce(c.no, 0), coalesce(c.state, 0), coalesce(a.merged_into, id), coalesce(a.pin_no, 0),
 a.is_taken_over IS TRUE, coalesce(a.old_system, -1), a.is_sent_back IS TRUE, (a.status = 'closed') IS TRUE,
-t.principal, t.bonus, t.points, t.back_principal, t.back_bonus, t.back_points,
+t.principal, t.bonus, t.points, t.back_principal, t.back_bonus, t.back_points, t.no, t.account, t.store, t.is_waiting,
 coalesce({ROW_HASH(c)}, 0) # coalesce({ROW_HASH(t)}, 0)
 
 -- name: decided
 -- columns: id, account, no, state, root, pin_no, is_taken_over, old_system, is_sent_back, is_closed,
---   principal, bonus, points, back_principal, back_bonus, back_points, hash
+--   principal, bonus, points, back_principal, back_bonus, back_points, taken_no, taken_account, taken_store,
+--   taken_is_waiting, hash
 -- Every card or account about which HQ has decided something. The amounts were taken over from an old system, or
 -- returned to it.
 SELECT {DECIDED_COLUMNS}

@@ -208,6 +208,9 @@ static void check_receipts(struct check_run *c)
 		if (r->refunded != pgc_int(&rows, RECEIPTS_REFUNDED))
 			differ_receipt(c, &key, "refunded", r->refunded,
 				       pgc_int(&rows, RECEIPTS_REFUNDED));
+		if (r->points_returned != pgc_int(&rows, RECEIPTS_POINTS_RETURNED))
+			differ_receipt(c, &key, "points returned", r->points_returned,
+				       pgc_int(&rows, RECEIPTS_POINTS_RETURNED));
 		if (r->kind != 0 && !is_kind_right(r, pgc_int(&rows, RECEIPTS_KIND)))
 			differ_receipt(c, &key, "kind", r->kind, pgc_int(&rows, RECEIPTS_KIND));
 		if (pgc_int(&rows, RECEIPTS_SALE_AMOUNT) != pgc_int(&rows, RECEIPTS_AMOUNT))

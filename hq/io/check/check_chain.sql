@@ -15,10 +15,11 @@ FROM trib.card k
 WHERE @changed
 
 -- name: receipts(changed %s)
--- columns: store, incarnation, seq, amount, refunded, sale_amount, kind, holder, order_no, sale_order_no, hash
+-- columns: store, incarnation, seq, amount, refunded, sale_amount, kind, holder, order_no, sale_order_no,
+--   points_returned, hash
 -- Each receipt, beside the journal's entry of its sale.
 SELECT r.store, r.incarnation, r.seq, r.amount, r.refunded, coalesce(j.amount, 0), coalesce(j.kind, 0),
 	coalesce(r.holder, trib.holder_of(r.store, r.incarnation)), coalesce(r.order_no, ''), coalesce(j.order_no, ''),
-	hash
+	r.points_returned, hash
 FROM (SELECT *, {ROW_HASH(r)} AS hash FROM trib.receipt r WHERE @changed) r
 LEFT JOIN LATERAL trib.entry_at(r.store, r.incarnation, r.seq) j ON true
