@@ -40,6 +40,7 @@ static void finish(struct transfer *t, CURLcode code)
 	struct http_result r = { .body = t->body != NULL ? t->body : "",
 				 .len = t->len,
 				 .is_cut = t->is_cut,
+				 .met_private_address = t->met_private_address,
 				 .error = "",
 				 .code = code,
 				 .easy = t->easy };
@@ -77,6 +78,8 @@ const char *http_result_cause(const struct http_result *r)
 		{ CURLE_OPERATION_TIMEDOUT, "timeout" },
 	};
 
+	if (r->met_private_address)
+		return "address_not_public";
 	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
 		if (causes[i].code == r->code)
 			return causes[i].cause;
@@ -237,6 +240,14 @@ static curl_socket_t open_if_public(void *transfer, curlsocktype purpose, struct
 	return CURL_SOCKET_BAD;
 }
 
+static void require_public_address(struct http_client *c, struct transfer *t)
+{
+	t->pool = &c->public;
+	(void)curl_easy_setopt(t->easy, CURLOPT_PROXY, "");
+	(void)curl_easy_setopt(t->easy, CURLOPT_OPENSOCKETFUNCTION, open_if_public);
+	(void)curl_easy_setopt(t->easy, CURLOPT_OPENSOCKETDATA, t);
+}
+
 static struct transfer *transfer_create(struct http_client *c, CURL *easy, http_done *done,
 					void *ctx)
 {
@@ -269,11 +280,14 @@ static void start(struct transfer *t)
 		abort();
 }
 
-void http_client_perform(struct http_client *c, CURL *easy, http_done *done, void *ctx)
+void http_client_perform(struct http_client *c, CURL *easy, bool needs_public_address,
+			 http_done *done, void *ctx)
 {
 	struct transfer *t = transfer_create(c, easy, done, ctx);
 
 	t->is_once = true;
+	if (needs_public_address)
+		require_public_address(c, t);
 	start(t);
 }
 
@@ -308,12 +322,9 @@ void http_client_call(struct http_client *c, const struct http_call *call, http_
 		(void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
 		(void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 	}
-	if (call->is_local || call->needs_public_address)
+	if (call->is_local)
 		(void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
-	if (call->needs_public_address) {
-		t->pool = &c->public;
-		(void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_if_public);
-		(void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, t);
-	}
+	if (call->needs_public_address)
+		require_public_address(c, t);
 	start(t);
 }

@@ -49,6 +49,7 @@ struct http_result { /* borrowed until the callback returns */
 	const char *body; /* with a NUL behind it; never NULL */
 	size_t len;
 	bool is_cut; /* the body was longer than max_bytes */
+	bool met_private_address; /* HC3 */
 	const char *error; /* without an answer: why, in English, and without the URL. Otherwise "" */
 	CURLcode code;
 	CURL *easy; /* for curl_easy_getinfo() and curl_easy_header() */
@@ -56,8 +57,8 @@ struct http_result { /* borrowed until the callback returns */
 
 typedef void http_done(void *ctx, const struct http_result *r);
 
-/* Return why a call has no answer, as a code: certificate_untrusted, tls_not_offered, tls_failed, host_unknown, timeout
- * or unreachable. */
+/* Return why a call has no answer, as a code: certificate_untrusted, tls_not_offered, tls_failed, host_unknown, timeout,
+ * address_not_public or unreachable. */
 const char *http_result_cause(const struct http_result *r);
 
 /* ERR_FULL. */
@@ -71,6 +72,7 @@ void http_client_call(struct http_client *c, const struct http_call *call, http_
 		      void *ctx);
 
 /* The same for a transfer that the caller has set up, such as a mail. Takes easy, which must have a time limit. */
-void http_client_perform(struct http_client *c, CURL *easy, http_done *done, void *ctx);
+void http_client_perform(struct http_client *c, CURL *easy, bool needs_public_address,
+			 http_done *done, void *ctx);
 
 #endif

@@ -275,7 +275,7 @@ static void destroy_gateway(void *g)
 	gateway_client_destroy(g);
 }
 
-static void test_channel(struct call *c)
+static void test_channel(struct call *c, bool needs_public_address)
 {
 	const char *to = call_has(c, "to") ? call_text(c, "to") : "";
 	bool is_sms = call_is(c, "name", "sms"), is_mail = call_is(c, "name", "mail");
@@ -295,24 +295,37 @@ static void test_channel(struct call *c)
 	else if (is_mail && !member_email_is_valid(to))
 		call_refuse(c, CODE_BAD_VALUE, "to", "须为邮箱地址", "must be a mail address");
 	else
-		channels_test(call_text(c, "name"), c->state, is_sms ? phone : to, on_tested, c);
+		channels_test(call_text(c, "name"), c->state, is_sms ? phone : to,
+			      needs_public_address, on_tested, c);
+}
+
+static void test_gateway(struct call *c, const char *name, bool needs_public_address)
+{
+	/* settings_check() has made a gateway of these values */
+	struct gateway *g =
+		call_own(c, xcheck(gateway_client_create(c->d, name, c->state)), destroy_gateway);
+
+	g->needs_public_address = needs_public_address;
+	gateway_probe(c->d, g, on_probed, c);
 }
 
 void call_test_settings(struct call *c)
 {
-	const char *gateway;
+	const char *name = call_text(c, "name");
+	bool needs_public_address;
 
 	c->state = read_values(c, true);
 	if (c->state == NULL)
 		return;
-	gateway = form_find(call_text(c, "name"))->gateway;
+	/* A test needs no approval, and returns the peer's answer. So it must not reach into the chain's network. */
+	needs_public_address = !config_bool(c->d->config, "crm", "private_webhooks") &&
+			       form_has_other_url(form_find(name),
+						  call_own_json(c, settings_present(c->d, name)),
+						  c->state);
 	if (!count_test(call_text(c, "caller")))
 		api_refuse(c->req, "too_many_settings_tests");
-	else if (gateway == NULL)
-		test_channel(c);
-	else /* settings_check() has made a gateway of these values */
-		gateway_probe(c->d,
-			      call_own(c, xcheck(gateway_client_create(c->d, gateway, c->state)),
-				       destroy_gateway),
-			      on_probed, c);
+	else if (form_find(name)->gateway == NULL)
+		test_channel(c, needs_public_address);
+	else
+		test_gateway(c, form_find(name)->gateway, needs_public_address);
 }

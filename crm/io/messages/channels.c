@@ -270,7 +270,7 @@ static const char *read_key(struct channel *ch)
 }
 
 /* Takes r. */
-static void post(struct provider_request r,
+static void post(const struct provider *p, struct provider_request r,
 		 void (*done)(void *ctx, const struct http_result *result), void *ctx)
 {
 	http_client_call(crmd->client,
@@ -279,6 +279,7 @@ static void post(struct provider_request r,
 					      .headers = (const char *const *)r.headers,
 					      .body = r.body,
 					      .body_len = strlen(r.body),
+					      .needs_public_address = p->needs_public_address,
 					      .is_once = true,
 					      .timeout_ms = config_int(crmd->config, "crm",
 								       "provider_timeout_ms") },
@@ -330,7 +331,7 @@ static int capacity_of(struct channel *ch)
 		if (ch->n_open == 0) {
 			ch->n_open++;
 			ch->is_token_stale = false;
-			post(wechat_build_token(&ch->provider), on_token, ch);
+			post(&ch->provider, wechat_build_token(&ch->provider), on_token, ch);
 		}
 		return 0;
 	}
@@ -461,7 +462,7 @@ void channels_send(const char *name, const struct message *m,
 	ch->n_open++;
 	a->classify = ch->classify;
 	if (ch->build != NULL)
-		post(ch->build(&ch->provider, m), on_response, a);
+		post(&ch->provider, ch->build(&ch->provider, m), on_response, a);
 	else
 		smtp_send(crmd, &ch->provider, m,
 			  config_int(crmd->config, "crm", "provider_timeout_ms"), on_outcome, a);
@@ -500,7 +501,8 @@ static void on_test_response(void *ctx, const struct http_result *result)
 }
 
 void channels_test(const char *name, const json_t *values, const char *to,
-		   void (*done)(void *ctx, struct provider_response r), void *ctx)
+		   bool needs_public_address, void (*done)(void *ctx, struct provider_response r),
+		   void *ctx)
 {
 	const struct channel *ch = find(name);
 	json_t *form = ch == &channels[SMS] ?
@@ -523,10 +525,13 @@ void channels_test(const char *name, const json_t *values, const char *to,
 	sodium_bin2hex(nonce, sizeof(nonce), random, sizeof(random));
 	*t = (struct test){ *ch, done, ctx };
 	configure(&t->channel, values);
+	t->channel.provider.needs_public_address = needs_public_address;
 	if (ch == &channels[SMS])
-		post(t->channel.build(&t->channel.provider, &m), on_test_response, t);
+		post(&t->channel.provider, t->channel.build(&t->channel.provider, &m),
+		     on_test_response, t);
 	else if (ch == &channels[WECHAT])
-		post(wechat_build_token(&t->channel.provider), on_test_response, t);
+		post(&t->channel.provider, wechat_build_token(&t->channel.provider),
+		     on_test_response, t);
 	else
 		smtp_send(crmd, &t->channel.provider, &m,
 			  config_int(crmd->config, "crm", "provider_timeout_ms"), end_test, t);

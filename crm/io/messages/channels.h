@@ -30,7 +30,8 @@ const char *channels_pause_reason(const char *name);
 /* Try a form's values, which must live until done(): send an SMS or a mail to `to`, or fetch WeChat's token. The
  * channel itself is not affected. */
 void channels_test(const char *name, const json_t *values, const char *to,
-		   void (*done)(void *ctx, struct provider_response r), void *ctx);
+		   bool needs_public_address, void (*done)(void *ctx, struct provider_response r),
+		   void *ctx);
 
 bool channels_is_configured(const char *name);
 

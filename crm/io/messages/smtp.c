@@ -97,5 +97,5 @@ void smtp_send(struct crmd *d, const struct provider *p, const struct message *m
 	curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, on_traffic);
 	curl_easy_setopt(easy, CURLOPT_DEBUGDATA, mail);
 	curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
-	http_client_perform(d->client, easy, on_performed, mail);
+	http_client_perform(d->client, easy, p->needs_public_address, on_performed, mail);
 }

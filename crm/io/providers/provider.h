@@ -22,6 +22,7 @@ struct provider {
 	const char *from; /* mail: the sender's address */
 	char key_id[256], secret[256];
 	char token[PROVIDER_TOKEN_BYTES]; /* WeChat's access token, or "" */
+	bool needs_public_address; /* a user tests a URL that nobody has approved */
 };
 
 /* One attempt to send. Everything is borrowed. */

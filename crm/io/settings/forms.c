@@ -106,6 +106,15 @@ static struct form_mistake check_field(const struct field *x, const char *text, 
 	return (struct form_mistake){ x->name, "必须填写", "is required" };
 }
 
+bool form_has_other_url(const struct settings_form *f, const json_t *present, const json_t *values)
+{
+	for (const struct field *x = f->fields; x->name != NULL; x++) {
+		if (strstr(x->name, "_url") != NULL && !is_same(x, present, values))
+			return true;
+	}
+	return false;
+}
+
 json_t *form_merge(const char *name, const json_t *present, json_t *given, struct form_mistake *ret)
 {
 	const struct settings_form *f = form_find(name);

@@ -69,6 +69,9 @@ const char *form_value(const struct settings_form *f, const json_t *values, cons
 json_t *form_merge(const char *name, const json_t *present, json_t *given,
 		   struct form_mistake *ret);
 
+/* Whether `values` have another URL for the provider than the present ones. */
+bool form_has_other_url(const struct settings_form *f, const json_t *present, const json_t *values);
+
 /* Return a new list of {setting, from, to}, or {setting, secret} with `changed` or `removed`. A secret that the user
  * has typed always counts as changed, so the list confirms no guess. */
 json_t *form_changes(const struct settings_form *f, const json_t *present, const json_t *given,

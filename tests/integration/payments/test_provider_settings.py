@@ -101,9 +101,24 @@ class ProviderSettings(PaymentCase):
                 self.assertRegex(wrong["provider_code"], r"^(InvalidAccessKeyId.*|535|40\d+)$")
                 self.assertEqual(len(self.providers.received(to)), int(to is not None))
 
+    def test_a_test_reaches_no_private_address_that_nobody_has_approved(self):
+        peers = []
+        server = Server(None, 0, lambda peer, *_: peers.append(peer))
+        self.addCleanup(server.close)
+        at = f"localhost:{server.server_address[1]}"
+
+        answers = [self.post(f"crm/settings/{name}/test", to=RECIPIENTS.get(name), values=values)[1] for name, values in (
+            ("mail", {"mail_url": f"smtp://{at}", "mail_secret": "x"}),
+            ("sms", {"sms_url": f"https://{at}", "sms_secret": "x"}),
+            ("alipay", {**form_values(self.gateways, "alipay"), "alipay_url": f"https://{at}"}))]
+
+        self.assertEqual(([answer.get("provider_code") for answer in answers], peers), (["address_not_public"] * 3, []))
+
     def test_a_gateways_untrusted_certificate_is_named_as_the_cause(self):
         server = Server(None, 0, lambda peer, *_: self.providers.tls.wrap_socket(peer.dup(), server_side=True).close())
         self.addCleanup(server.close)
+        self.addCleanup(self.chain.restart_with, self.chain.crm(), "private_webhooks = no")
+        self.chain.restart_with(self.chain.crm(), "private_webhooks = yes")
         values = {**form_values(self.gateways, "alipay"), "alipay_url": f"https://127.0.0.1:{server.server_address[1]}"}
 
         answer = self.post("crm/settings/alipay/test", values=values)[1]
