@@ -7,7 +7,8 @@
 --                                                   └──cancel or refund at ONLINE, then pay_out──> refunded
 --
 -- Invariants
---   CR18 A payment is committed before its order exists at the gateway. Only a query of the gateway makes it `paid`.
+--   CR18 A payment is committed before its order exists at the gateway. Only a query of the gateway makes it `paid`,
+--        and only the process that has got the answer credits it.
 --   CR19 A payment is credited once or refunded once. The gateway pays out only after ONLINE has ended the order or
 --        taken its value back.
 --   CR25 A payment is in trib-crm's data folder before its order exists at the gateway, and a renewal's before it is
@@ -197,6 +198,8 @@ BEGIN
 		END IF;
 	WHEN 'query done' THEN
 		SELECT 'paid', 'credit', value, NULL INTO p.state, p.step, p.transaction, p.reason;
+	WHEN 'credit open' THEN -- trib-crm has started anew since the query
+		SELECT 'created', 'query' INTO p.state, p.step;
 	WHEN 'credit done' THEN
 		SELECT 'credited', NULL, value, NULL INTO p.state, p.step, p.txn, p.reason;
 		IF p.cause IS NOT NULL THEN -- see crm.copy_payments()

@@ -10,7 +10,8 @@
 --
 -- Invariants
 --   SP1  Only the question that creates the row sends a charge, once, after the commit. No statement gets the code.
---   SP3  Only a signed answer with our number, merchant and amount makes a payment paid.
+--   SP3  Only a signed answer with our number, merchant and amount makes a payment paid. trib-crm reports that to
+--        a store only if the running process has got such an answer.
 --   SP4  A payment fails only after a query has found it unpaid. That is committed before the reversing call.
 --   SP5  A void has ended when the gateway holds none of its money. "No such order" counts only after an hour.
 --   SP6  A voided payment is refunded if it is paid, and otherwise reversed. The refund waits until the void's seq is

@@ -18,6 +18,7 @@ struct gateway {
 	const char *name; /* also the tender: "wechat" or "alipay" */
 	const struct gateway_protocol *protocol;
 	const char *url; /* scheme, host and port, without a path */
+	bool needs_public_address; /* a user tests a URL that nobody has approved */
 	const char *merchant, *app_id;
 	const char *
 		partner; /* of a sub-merchant: the merchant whose keys and app it uses; else NULL */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/keys.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
@@ -14,6 +15,8 @@
 #include "crm/io/saved_settings.h"
 
 #define PEM_BYTES 8192
+#define CONFIRMED_MAX 10000 /* a payment that is forgotten is queried once more */
+#define CONFIRMED_BYTES (GATEWAY_TEXT_BYTES + 128)
 
 struct account {
 	struct gateway gateway; /* first, so that a gateway's address is its account's */
@@ -387,6 +390,7 @@ void gateway_client_call(struct crmd *d, const struct gateway *g, enum gateway_c
 					      .body_len = r.body != NULL ? strlen(r.body) : 0,
 					      .is_once = call == GATEWAY_CHARGE ||
 							 call == GATEWAY_PAY,
+					      .needs_public_address = g->needs_public_address,
 					      .is_local = strncmp(g->url, "http:", 5) == 0 },
 			 done, ctx);
 	provider_request_finish(&r);
@@ -456,6 +460,39 @@ struct gateway_message gateway_client_message(const struct http_result *r,
 	};
 }
 
+static json_t *confirmed; /* owned; its keys are those of confirmed_key() */
+
+static const char *confirmed_key(const char *gateway, const char *number, int64_t amount,
+				 const char *transaction, char ret[CONFIRMED_BYTES])
+{
+	snprintf(ret, CONFIRMED_BYTES, "%.8s %.64s %lld %s", gateway, number, (long long)amount,
+		 transaction);
+	return ret;
+}
+
+static void confirm(const struct gateway *g, const struct gateway_order *o, const char *transaction)
+{
+	char key[CONFIRMED_BYTES];
+
+	if (confirmed == NULL)
+		confirmed = xcheck(json_object());
+	if (json_object_size(confirmed) >= CONFIRMED_MAX) /* the oldest is first */
+		(void)json_object_del(confirmed, json_object_iter_key(json_object_iter(confirmed)));
+	(void)json_object_set_new(confirmed,
+				  confirmed_key(g->name, o->number, o->amount, transaction, key),
+				  json_true());
+}
+
+bool gateway_client_has_confirmed(const json_t *payment)
+{
+	char key[CONFIRMED_BYTES];
+
+	confirmed_key(json_text(payment, "gateway"), json_text(payment, "number"),
+		      json_integer_value(json_object_get(payment, "amount")),
+		      json_text(payment, "transaction"), key);
+	return json_object_get(confirmed, key) != NULL;
+}
+
 struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_call call,
 					  const struct gateway_order *o,
 					  const struct http_result *r)
@@ -470,6 +507,8 @@ struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_
 		snprintf(result.message, sizeof(result.message), "%s", r->error);
 	else if (result.outcome != GATEWAY_DONE)
 		gateway_explain(g, &m, &result);
+	if (result.outcome == GATEWAY_DONE && (call == GATEWAY_QUERY || call == GATEWAY_PAY))
+		confirm(g, o, result.text);
 	gateway_probe_note(g, call, &m, &result);
 	return result;
 }

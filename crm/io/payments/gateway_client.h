@@ -70,4 +70,8 @@ struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_
 					  const struct gateway_order *o,
 					  const struct http_result *r);
 
+/* Whether a gateway has lately answered this process that a payment is paid. `payment` is a row of crm.payment. The
+ * row's own state only says what to do next: the database's owner could have written it (CR18, SP3). */
+bool gateway_client_has_confirmed(const json_t *payment);
+
 #endif

@@ -217,9 +217,12 @@ static void on_store_answer(void *ctx, const struct http_result *r)
 	json_decref(answer);
 }
 
+/* Only a renewal has an order number of its own (RN2). With another one, a payment could be credited twice. */
 static const char *order_no_of(const struct job *j)
 {
-	return text_of(j, optional_of(j, "order_no") != NULL ? "order_no" : "number");
+	bool is_renewal = text_of(j, "number")[0] == 'R' && optional_of(j, "order_no") != NULL;
+
+	return text_of(j, is_renewal ? "order_no" : "number");
 }
 
 /* NULL: a plain top-up, or a payment that a callback has created again after a restore. */
@@ -435,6 +438,10 @@ static void begin_step(struct job *j)
 		[GATEWAY_CHARGE] = "charge",
 	};
 
+	if (is_step(j, "credit") && is_by_gateway(j) && !gateway_client_has_confirmed(j->row)) {
+		end_step(j, GATEWAY_OPEN, ""); /* a query comes first again */
+		return;
+	}
 	if (!note_step(j)) {
 		end_step(j, GATEWAY_FAILED, NOT_NOTED);
 		return;

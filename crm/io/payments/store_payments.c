@@ -23,6 +23,7 @@ struct job {
 	json_t *row; /* owned: as crm.store_payment_row() returns it; NULL until the question is committed */
 	const struct gateway *gateway;
 	enum gateway_call call;
+	bool is_confirming; /* the call only repeats the query that has made the row paid */
 	struct gateway_result charge;
 	const struct gateway
 		*searched; /* the last of the other merchants that search() has asked; or NULL */
@@ -51,9 +52,19 @@ static struct job *create_job(struct crmd *d, json_t *row)
 	return j;
 }
 
+/* SP3 */
+static bool is_unconfirmed(const struct job *j)
+{
+	return gateway_has(json_object_get(j->row, "answer"), "state", "paid") &&
+	       !gateway_client_has_confirmed(j->row);
+}
+
 static void answer(struct job *j)
 {
 	ev_timer_stop(j->d->loop, &j->timer);
+	if (is_unconfirmed(j))
+		(void)json_object_set_new(json_object_get(j->row, "answer"), "state",
+					  json_string("pending"));
 	if (j->asker != NULL)
 		j->reply(j->asker, 0, json_object_get(j->row, "answer"), j->charge.message);
 	j->asker = NULL;
@@ -186,7 +197,9 @@ static void on_gateway_answer(void *ctx, const struct http_result *r)
 	} else {
 		FAULT_POINT("crm.store_payment_after_reverse");
 	}
-	if (is_guessed(j) && (result.outcome == GATEWAY_UNKNOWN || j->searched != NULL))
+	if (j->is_confirming)
+		end_job(j);
+	else if (is_guessed(j) && (result.outcome == GATEWAY_UNKNOWN || j->searched != NULL))
 		search(j, &result);
 	else
 		commit(j, &result);
@@ -216,6 +229,8 @@ static void call_gateway(struct job *j, enum gateway_call call)
 	j->gateway = gateway_of(j->d, j->row);
 	if (j->gateway != NULL)
 		send_call(j);
+	else if (j->is_confirming)
+		end_job(j);
 	else if (is_guessed(j) && gateway_has(j->row, "merchant", ""))
 		search(j, &(struct gateway_result){ .outcome = GATEWAY_UNKNOWN,
 						    .text = "no_merchant" });
@@ -242,6 +257,12 @@ static void on_asked(void *ctx, int err, const PGresult *rows, const char *messa
 		return;
 	}
 	j->row = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	if (is_unconfirmed(j) && !j->d->workers.is_stopped) {
+		j->is_confirming = true;
+		ev_timer_start(j->d->loop, &j->timer);
+		call_gateway(j, GATEWAY_QUERY);
+		return;
+	}
 	if (!json_is_true(json_object_get(j->row, "is_new")) || j->code == NULL ||
 	    j->d->workers.is_stopped) {
 		end_job(j);

@@ -39,6 +39,18 @@ class Payments(PaymentCase):
         status, _, answer = call_http(self.online["url"] + path, "POST", self.online[token], body, None, 60)
         return status if status < 300 else (answer["error"]["code"], answer["error"].get("param"))
 
+    def test_the_databases_owner_cannot_have_a_payment_credited_unpaid_or_twice(self):
+        member, visitor = self.visit()
+        paid, unpaid = self.credited(visitor, "100"), self.start(visitor, "500", "alipay")
+
+        self.chain.sql("UPDATE crm.payment SET state = 'paid', step = 'credit', due_at = now(),"
+                       " transaction = coalesce(transaction, '1'), order_no = 'again' || right(number, 8)"
+                       f" WHERE number IN ('{paid}', '{unpaid}')")
+
+        self.wait_payment(paid, state="credited")
+        wait_until(lambda: self.payment(unpaid)["state"] != "paid")
+        self.assertEqual((self.payment(unpaid)["state"], self.principal(member)), ("created", 10000))
+
     def test_a_top_up_shows_its_bonus_first_and_pays_in_a_store_while_online_is_down(self):
         member, visitor = self.visit()
         offers = visitor.get(visitor.get("/").link("Top up"))

@@ -54,6 +54,21 @@ class Payments(StorePaymentCase):
     def wait_online(self, store="0101"):
         self.chain.wait_at_rest(self.chain.store(store))
 
+    def test_the_databases_owner_cannot_make_a_payment_paid(self):
+        def count_calls():
+            return len(self.gateways.orders[payment["payment_ref"]]["calls"])
+
+        payment = self.scan(behaviour="confirm")
+        row = f"WHERE number = '{payment['payment_ref']}'"
+
+        self.chain.sql(f"UPDATE crm.payment SET state = 'paid', step = NULL, due_at = NULL, transaction = '1' {row}")
+        n_calls = count_calls()
+        wait_until(lambda: self.read(payment)["state"] == "paid" or count_calls() > n_calls + 1)
+
+        self.assertEqual(self.read(payment)["state"], "pending")
+        self.chain.sql(f"UPDATE crm.payment SET state = 'created', step = 'query', due_at = now() {row}")
+        self.void(payment)
+
     def new_store(self, code, wallets=WALLETS):
         self.chain.add_store(code, 1)
         self.addCleanup(self.stop_store, code)
