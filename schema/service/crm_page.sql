@@ -103,7 +103,7 @@ $$;
 -- that form if `is_post`. A merge into another account ends a session, because that account may have another number.
 -- `has_link` says that WeChat signs in to the account. A session that it has opened ends with that link (MC9).
 CREATE OR REPLACE FUNCTION crm.use_session(cookie bytea, is_post boolean, at timestamptz)
-RETURNS TABLE (account uuid, may_post boolean, is_by_wechat boolean, has_link boolean)
+RETURNS TABLE (account uuid, may_post boolean, is_by_wechat boolean, has_link boolean, account_mac bytea)
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	s crm.session;
@@ -131,6 +131,7 @@ BEGIN
 		WHERE token = cookie;
 	END IF;
 	account := s.account;
+	account_mac := s.account_mac;
 	is_by_wechat := s.is_by_wechat;
 	RETURN NEXT;
 END
@@ -154,7 +155,9 @@ $$;
 -- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null. The
 -- sign-in has the time of the session's first one, because only then did the browser show that it has the number.
 -- Only a proof moves `last_decision` forward, so a repeated registration does not get past a block.
-CREATE OR REPLACE FUNCTION crm.sign_in(cookie bytea, to_account uuid, attempt bigint, at timestamptz, address text)
+CREATE OR REPLACE FUNCTION crm.sign_in(
+	cookie bytea, to_account uuid, attempt bigint, at timestamptz, address text, mac bytea
+)
 RETURNS void
 LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
@@ -164,7 +167,8 @@ DECLARE
 	decision bigint;
 BEGIN
 	UPDATE crm.session s
-	SET account = to_account, ends_at = CASE WHEN s.account IS NULL THEN at + interval '30 days' ELSE s.ends_at END,
+	SET account = to_account, account_mac = mac,
+		ends_at = CASE WHEN s.account IS NULL THEN at + interval '30 days' ELSE s.ends_at END,
 		last_decision = coalesce(
 			(SELECT i.last_decision FROM crm.sign_in i WHERE i.id = attempt),
 			(

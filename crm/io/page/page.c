@@ -110,20 +110,31 @@ static void admit(struct page_request *r)
 		r->route->handler(r);
 }
 
-static void on_session(struct page_request *r, const PGresult *rows)
+/* False: the session has no account, or none that trib-crm has given it. */
+static bool read_account(struct page_request *r, const PGresult *rows)
 {
+	char hex[sizeof(r->account_hex)];
 	uint8_t id[ACCOUNT_ID_BYTES];
 
+	if (pg_null(rows, 0, 0) || pg_uuid(rows, 0, 0, id) < 0 ||
+	    strcmp(page_account_mac(r, sodium_bin2hex(hex, sizeof(hex), id, sizeof(id))).text,
+		   pg_text(rows, 0, 5)) != 0)
+		return false;
+	account_format(id, r->account);
+	strcpy(r->account_hex, hex);
+	return true;
+}
+
+static void on_session(struct page_request *r, const PGresult *rows)
+{
 	if (PQntuples(rows) > 0) {
 		r->access = ACCESS_NUMBER;
 		r->has_renewals = pg_bool(rows, 0, 2);
 	}
-	if (PQntuples(rows) > 0 && !pg_null(rows, 0, 0) && pg_uuid(rows, 0, 0, id) == 0) {
+	if (PQntuples(rows) > 0 && read_account(r, rows)) {
 		r->access = ACCESS_ACCOUNT;
 		r->is_by_wechat = pg_bool(rows, 0, 3);
 		r->has_wechat_link = pg_bool(rows, 0, 4);
-		account_format(id, r->account);
-		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 	}
 	if (PQntuples(rows) > 0 && is_post(r) && !pg_bool(rows, 0, 1))
 		page_refuse(r, 429, "今天的操作次数过多，请明天再试。",
@@ -136,7 +147,7 @@ static void use_session(struct page_request *r)
 {
 	static const char sql[] =
 		"SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
-		" is_by_wechat, has_link FROM crm.use_session($1, $2, $3)";
+		" is_by_wechat, has_link, account_mac FROM crm.use_session($1, $2, $3)";
 	struct page_hash hash = page_session_hash(r);
 	const char *const values[] = { hash.text, is_post(r) ? "t" : "f", r->now };
 

@@ -83,12 +83,13 @@ class Cookies:
         return (nonce + sealed.raw).hex()
 
     def of(self, n, account, stamp):
-        """Returns the session's token, and the headers of its requests."""
+        """Returns the session's token, its `account_mac`, and the headers of its requests."""
+        in_hex = uuid.UUID(account).hex
         account = base64.b32encode(uuid.UUID(account).bytes).decode().rstrip("=")
         member, made = self.encrypt(f"page 1{n:016x}139{n:08d}"), f"{int(time.time()):016x}"
         name = self.encrypt(f"\\x{self.hash('name', member + account + '0')}王小明")
         mac = wire.blake2b(b"".join(len(t).to_bytes(8, "big") + t.encode() for t in (stamp, made)), 32, self.pass_key)
-        return self.hash("session", member), (
+        return self.hash("session", member), self.hash("session account", member + in_hex), (
             f"X-Forwarded-For: 10.{n >> 8 & 255}.{n & 255}.1\r\n"
             f"Cookie: member={member}; name={name}; pass={self.hash('pass', account)}{made}{mac.hex()}")
 
@@ -128,10 +129,10 @@ class Load(PageCase):
                     account_type = 'default'
                 WHERE account IN (SELECT account FROM trib.account ORDER BY random() LIMIT {RATE * SECONDS})
                 RETURNING account, encode(trib.credential_stamp(account), 'hex')""")):
-            token, headers = cookies.of(n, account, stamp)
-            sessions.append(f"('\\x{token}', '\\x{token}', '{account}', 0, 'infinity')")
+            token, mac, headers = cookies.of(n, account, stamp)
+            sessions.append(f"('\\x{token}', '\\x{token}', '{account}', '\\x{mac}', 0, 'infinity')")
             visitors.append(headers)
-        self.psql("INSERT INTO crm.session (token, recipient, account, last_decision, ends_at)"
+        self.psql("INSERT INTO crm.session (token, recipient, account, account_mac, last_decision, ends_at)"
                   f" VALUES {','.join(sessions)};"
                   "UPDATE trib.account SET usual_moved_on = NULL WHERE usual_moved_on IS NOT NULL")  # MC3
         return visitors

@@ -299,6 +299,18 @@ class SignIn(PageCase):
         self.assertEqual(before, [False, False, False, True])
         self.assertNotIn("My account", visitors[3].get("/").text)
 
+    def test_the_databases_owner_cannot_give_a_session_another_account(self):
+        own, other = self.card(), self.card()
+        visitor = self.sign_in(own)
+        self.sign_in(other)
+        account, victim = (f"trib.parse_account('{member['account']}')" for member in (own, other))
+
+        self.chain.sql("UPDATE crm.session SET (account, account_mac) = (SELECT account, account_mac FROM crm.session"
+                       f" WHERE account = {victim}) WHERE account = {account}")
+
+        self.assertNotIn(other["phone"], visitor.post("/download").html)
+        self.assertIn(own["phone"], visitor.post("/download").html)
+
     def change_card(self, member, change, **fields):
         status, answer = self.call("POST", f"/v1/cards/{change}",
                                    {"account": member["account"], "reason": "a test", **fields})

@@ -44,6 +44,14 @@ struct page_hash page_session_hash(const struct page_request *r)
 	return page_hash("session", r->cookie);
 }
 
+struct page_hash page_account_mac(const struct page_request *r, const char *account_hex)
+{
+	char text[sizeof(r->cookie) + sizeof(r->account_hex)];
+
+	snprintf(text, sizeof(text), "%s%s", r->cookie, account_hex);
+	return page_hash("session account", text);
+}
+
 const char *tr(const struct page_request *r, const char *zh, const char *en)
 {
 	return r->is_english ? en : zh;

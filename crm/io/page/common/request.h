@@ -102,6 +102,9 @@ struct page_hash page_hash(const char *purpose, const char *text);
 struct page_hash page_number_hash(const struct page_request *r);
 struct page_hash page_session_hash(const struct page_request *r);
 
+/* Binds a session to an account, which is in hex. Otherwise the database's owner could give a session any account. */
+struct page_hash page_account_mac(const struct page_request *r, const char *account_hex);
+
 /* The text in the member's language. */
 const char *tr(const struct page_request *r, const char *zh, const char *en)
 	__attribute__((format_arg(2), format_arg(3)));

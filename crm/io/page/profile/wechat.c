@@ -30,7 +30,7 @@ static void give_up(struct page_request *r)
 {
 	json_decref(r->kept);
 	r->kept = NULL;
-	r->account[0] = '\0';
+	r->account[0] = r->account_hex[0] = '\0';
 	r->after_steps(r);
 }
 
@@ -52,10 +52,11 @@ static void on_member(struct page_request *r, json_t *answer)
 		return;
 	}
 	page_set_session_cookie(r);
-	page_query(r, open_linked_session_sql, 5,
+	page_query(r, open_linked_session_sql, 6,
 		   (const char *const[]){ r->text, page_session_hash(r).text,
 					  page_number_hash(r).text, r->now,
-					  page_client_address(r, address) },
+					  page_client_address(r, address),
+					  page_account_mac(r, r->account_hex).text },
 		   on_session_opened);
 }
 
@@ -68,6 +69,7 @@ static void on_link_found(struct page_request *r, const PGresult *rows)
 		return;
 	}
 	account_format(id, r->account);
+	sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 	snprintf(r->text, sizeof(r->text), "%s", pg_text(rows, 0, FIND_LINK_ID));
 	page_call_member(r, "GET", "", NULL, on_member);
 }

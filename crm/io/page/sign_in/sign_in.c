@@ -221,9 +221,10 @@ static void sign_in(struct page_request *r, const char *account, const char *att
 {
 	char address[HTTP_ADDRESS_BYTES];
 
-	page_query(r, "SELECT crm.sign_in($1, $2, $3, $4, $5)", 5,
+	page_query(r, "SELECT crm.sign_in($1, $2, $3, $4, $5, $6)", 6,
 		   (const char *const[]){ page_session_hash(r).text, account, attempt, r->now,
-					  page_client_address(r, address) },
+					  page_client_address(r, address),
+					  page_account_mac(r, account).text },
 		   next);
 }
 

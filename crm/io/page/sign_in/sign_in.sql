@@ -5,10 +5,10 @@ VALUES (@cookie, @number, @at::timestamptz + interval '1 hour', book.last_card_d
 
 -- name: accounts(number, found, at)
 -- columns: known, unproved, pairs
--- Sorts the accounts that HQ has found for a number. `known` is the one to which the number has last signed in, or
--- null; it may also be one that the number has opened, and that the books do not have yet. `unproved` are those that
+-- Sorts the accounts that HQ has found for a number. `known` is the one to which the number has last signed in, in hex,
+-- or null; it may also be one that the number has opened, and that the books do not have yet. `unproved` are those that
 -- it has neither signed in to nor disowned, as a uuid[] or null. `pairs` has their pairs in hex, without separators.
-SELECT coalesce(
+SELECT encode(uuid_send(coalesce(
 		(array_agg(account ORDER BY signed_in_at DESC) FILTER (WHERE signed_in_at IS NOT NULL))[1],
 		(
 			SELECT i.account
@@ -19,7 +19,7 @@ SELECT coalesce(
 				)
 			LIMIT 1
 		)
-	),
+	)), 'hex'),
 	array_agg(account) FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned),
 	string_agg(encode(pair, 'hex'), '') FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned)
 FROM crm.accounts_of(@number, @found, @at)
