@@ -524,6 +524,26 @@ CREATE OR REPLACE FUNCTION trib.is_imported_since(i trib.card_item) RETURNS bool
 CREATE OR REPLACE FUNCTION trib.last_sweep(of uuid, of_lot bigint) RETURNS bigint LANGUAGE sql STABLE
 	RETURN (SELECT coalesce(max(no), 0) FROM trib.swept WHERE account = of AND lot = of_lot);
 
+-- Returns whether an entry of HQ names a card under the account that trib.card_state has for it. A merge that is due
+-- gives away all that the card's own account has, so that row alone is not enough. If the entry may be archived, its
+-- decision stands for it, because a block must not wait for the archive.
+CREATE OR REPLACE FUNCTION trib.has_link_entry(of_card uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	c trib.card_state := (SELECT x FROM trib.card_state x WHERE card = of_card);
+BEGIN
+	RETURN EXISTS (
+		SELECT FROM trib.account_entry j
+		WHERE j.of = c.account AND j.store = 0 AND j.kind = trib.kind_no('card_changed')
+			AND position(uuid_send(of_card) IN j.bytes) > 0
+	) OR EXISTS (
+		SELECT
+		FROM trib.card_decision d
+		JOIN trib.archived_account a USING (account)
+		WHERE account = c.account AND d.action IN ('link', 'replace') AND d.at::date <= a.last_day + 1
+	);
+END
+$$;
+
 -- Returns up to `most` rows of trib.card_due, with what trib-hq needs to decide them. Blocks are taken first. `what`
 -- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each. A package goes
 -- back to the old system by an entry of its own, and the last five columns are then its terms.
@@ -543,6 +563,7 @@ LANGUAGE sql STABLE AS $$
 			WHEN d.n = 1
 				AND CASE d.what
 					WHEN 'merge' THEN a.merged_into IS NULL AND r.account <> d.account
+						AND trib.has_link_entry(d.account)
 					WHEN 'send_back' THEN trib.can_go_back(d.account)
 					WHEN 'sweep' THEN a.merged_into IS NOT NULL OR a.is_sent_back
 					ELSE NOT EXISTS (SELECT FROM trib.card_decision x WHERE x.request = d.request)
