@@ -188,6 +188,10 @@ CREATE OR REPLACE FUNCTION trib.join_payments(payments trib.payment[]) RETURNS v
 	WHERE p.id = j.id AND (p.joint_amount, p.joint_with) IS DISTINCT FROM (j.amount, j.first_id)
 $$;
 
+-- Returns false for most entries that have no tender with a bill. It is much quicker than trib.tenders_of().
+CREATE OR REPLACE FUNCTION trib.may_be_billed(bytes bytea) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN encode(bytes, 'escape') LIKE ANY ('{%wechat%,%alipay%,%unionpay%,%bank_card%,%other%}');
+
 -- Fills trib.payment for some business days, for each store and day whose count of payments has changed. Tenders above
 -- 2 are those other than stored value and cash. Parsing is slow, so only entries whose bytes contain the name of such a
 -- tender are parsed. Each store's day is offered by itself: an array of all 100 days could exceed the limit of 1 GB.
@@ -222,8 +226,7 @@ BEGIN
 				e.verb, e.name, split_part(e.name, ' ', 1), t.payment_ref, t.received_by
 			FROM (
 				SELECT * FROM trib.order_entries(s.store, of_day) e
-				WHERE encode(e.bytes, 'escape')
-						LIKE ANY ('{%wechat%,%alipay%,%unionpay%,%bank_card%,%other%}')
+				WHERE trib.may_be_billed(e.bytes)
 					AND NOT EXISTS (
 						SELECT FROM trib.payment p
 						WHERE (p.store, p.incarnation, p.seq) = (s.store, e.incarnation, e.seq)

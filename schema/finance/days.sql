@@ -174,6 +174,22 @@ CREATE OR REPLACE FUNCTION trib.day_count(node integer, day date) RETURNS numeri
 		WHERE t.store = node AND t.business_day = day
 	);
 
+-- Returns the orders in which a day's uploaded list and the books differ.
+CREATE OR REPLACE FUNCTION trib.list_differences(node integer, day date)
+RETURNS SETOF trib.day_difference
+LANGUAGE sql STABLE AS $$
+	SELECT node, day, verb, name, t.amount, b.amount::bigint
+	FROM jsonb_to_recordset((SELECT orders FROM trib.day_list WHERE store = node AND business_day = day))
+		AS t(verb smallint, name text, amount bigint)
+	FULL JOIN (
+		SELECT verb, name, sum(amount + trib.by_balance(bytes, kind)) AS amount
+		FROM trib.order_entries(node, day)
+		GROUP BY verb, name
+		HAVING NOT bool_or(is_cancel)
+	) b USING (verb, name)
+	WHERE t.amount IS DISTINCT FROM b.amount
+$$;
+
 -- Compares the tills' list of a day with the books, as trib-store's day_list.c does, and stores the differences. It
 -- takes the count first, so the list is compared again if more is booked in the meantime.
 CREATE OR REPLACE FUNCTION trib.compare_day(node integer, day date) RETURNS void LANGUAGE sql AS $$
@@ -183,17 +199,7 @@ CREATE OR REPLACE FUNCTION trib.compare_day(node integer, day date) RETURNS void
 
 	DELETE FROM trib.day_difference WHERE store = node AND business_day = day;
 
-	INSERT INTO trib.day_difference
-	SELECT node, day, verb, name, t.amount, b.amount
-	FROM jsonb_to_recordset((SELECT orders FROM trib.day_list WHERE store = node AND business_day = day))
-		AS t(verb smallint, name text, amount bigint)
-	FULL JOIN (
-		SELECT verb, name, sum(amount + trib.by_balance(bytes, kind)) AS amount
-		FROM trib.order_entries(node, day)
-		GROUP BY verb, name
-		HAVING NOT bool_or(is_cancel)
-	) b USING (verb, name)
-	WHERE t.amount IS DISTINCT FROM b.amount;
+	INSERT INTO trib.day_difference SELECT * FROM trib.list_differences(node, day);
 $$;
 
 -- Stores the tills' list of a day durably, and compares it. `orders` is a JSON object whose values are the orders.

@@ -183,8 +183,22 @@ BEGIN
 END
 $$;
 
--- Adds the rows without an account to trib.report_sum: to their store and day, and to the month and the chain (B171).
--- No report needs a cashier's or a budget's sum over the chain, or a month of the topics that are listed one by one.
+-- Returns the rows of trib.report_sum that include a store's day of a topic: that day, its month, and the chain's
+-- (B171). No report needs a cashier's or a budget's sum over the chain, or a month of the topics that are listed one by
+-- one. `days_from` is from trib.report_month.
+CREATE OR REPLACE FUNCTION trib.sums_with(topic text, store integer, day date, days_from date)
+RETURNS TABLE (period text, store integer, day date)
+LANGUAGE sql IMMUTABLE AS $$
+	SELECT p.period, p.store, trib.period_start(p.period, $3)
+	FROM (VALUES ('day', $2), ('month', $2), ('day', -1), ('month', -1)) p(period, store)
+	WHERE (p.store >= 0 OR $1 NOT IN ('cashier', 'undone', 'top_up_cancel', 'price_change', 'budget'))
+		AND (p.period = 'day' OR $1 NOT IN ('undone', 'top_up_cancel', 'price_change')
+			AND $3 < trib.months_end($1, p.store, $4))
+		AND (p.store >= 0 AND p.period = 'day'
+			OR $1 NOT IN ('top_up_time', 'reward', 'manual_off', 'queued_unpaid'))
+$$;
+
+-- Adds the rows without an account to trib.report_sum.
 CREATE OR REPLACE FUNCTION trib.add_sums(added trib.report_row[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	WITH items AS MATERIALIZED (
@@ -200,16 +214,9 @@ BEGIN
 		WHERE x.account IS NULL AND x.topic NOT IN ('number', 'shift', 'shift_cash', 'stock', 'stock_note')
 	),
 	sums(topic, period, store, day, item, n1, n2, n3, n4, n5) AS (
-		SELECT x.topic, p.period, p.store, trib.period_start(p.period, x.day), x.item,
-			sum(x.n1), sum(x.n2), sum(x.n3), sum(x.n4), sum(x.n5)
-		FROM items x, LATERAL (
-			VALUES ('day', x.store), ('month', x.store), ('day', -1), ('month', -1)
-		) p(period, store)
-		WHERE (p.store >= 0 OR x.topic NOT IN ('cashier', 'undone', 'top_up_cancel', 'price_change', 'budget'))
-			AND (p.period = 'day' OR x.topic NOT IN ('undone', 'top_up_cancel', 'price_change')
-				AND x.day < trib.months_end(x.topic, p.store, x.days_from))
-			AND (p.store >= 0 AND p.period = 'day'
-				OR x.topic NOT IN ('top_up_time', 'reward', 'manual_off', 'queued_unpaid'))
+		SELECT x.topic, p.period, p.store, p.day, x.item, sum(x.n1), sum(x.n2), sum(x.n3), sum(x.n4), sum(x.n5)
+		FROM items x
+		CROSS JOIN trib.sums_with(x.topic, x.store, x.day, x.days_from) p
 		GROUP BY 1, 2, 3, 4, 5
 	),
 	looked_up AS MATERIALIZED (

@@ -78,4 +78,7 @@ void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t
 /* Save these entries in the database until they can be booked again. Takes the array. */
 void cards_state_redo(json_t *redo, struct down_op *op);
 
+/* What an entry with a decision changes in the tables, as a new trib.card_item. */
+json_t *cards_item_of(const Trib__V1__Entry *e);
+
 #endif

@@ -71,9 +71,7 @@ static inline void cards_set_id(protobuf_c_boolean *has, ProtobufCBinaryData *to
 	*to = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)id };
 }
 
-/* ---- items.c: what an entry changes, as a new trib.card_item ---- */
-
-json_t *cards_item_of(const Trib__V1__Entry *e);
+/* ---- items.c ---- */
 
 /* What the entry takes from the pool, as a new array of [lot, principal, bonus]. */
 json_t *cards_slices_of(const Trib__V1__Entry *e);

@@ -88,7 +88,7 @@ json_t *cards_receipt_of(const Trib__V1__Entry *e)
 			 (json_int_t)b->of_seq, (json_int_t)(b->amount + b->rest));
 }
 
-/* The rows for trib.put_back, as book_fill_put_back() computes them. */
+/* The rows for trib.put_back, as put_back_visit() computes those of a store. */
 static json_t *put_back_of(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *b = entry_refund(e);

@@ -306,6 +306,7 @@ static void compare_all(struct check_run *c)
 			c->incarnations[i].booked.seq - c->incarnations[i].proven.journal.seq;
 	check_load_accounts(c);
 	check_memberships_load(c);
+	check_digests_load(c);
 	check_budgets_load(c);
 	check_shifts_load(c);
 	check_imports_load(c);
@@ -334,6 +335,7 @@ static void compare_all(struct check_run *c)
 	check_periods(c);
 	check_actions(c);
 	check_tiers(c);
+	check_digests_end(c);
 	c->proof.n_entries += c->n_entries;
 }
 
@@ -435,6 +437,7 @@ static int begin(struct check_run *c, const char *postgres, const char *data_dir
 	growing_init(&c->periods, &grower, sizeof(struct check_period), sizeof(int32_t));
 	growing_init(&c->rule_versions, &grower, sizeof(uint64_t), sizeof(uint64_t));
 	check_repairs_init(c);
+	check_digests_init(c);
 	if (load_hq_key(c, data_dir) < 0)
 		return ERR_IO;
 	c->last_action = action_chain_read_last(data_dir);
@@ -457,6 +460,7 @@ static void finish(struct check_run *c)
 {
 	PQfinish(c->conn);
 	check_repairs_finish(c);
+	check_digests_finish(c);
 	check_memberships_finish(c);
 	check_budgets_finish(c);
 	check_shifts_finish(c);

@@ -58,6 +58,7 @@ static struct growing *table_of(struct check_run *c, enum kept table)
 		[KEPT_RELEASED] = &r->released,
 		[KEPT_REDATED] = &r->redated,
 		[KEPT_INHERITED] = &r->inherited,
+		[KEPT_DIGESTS] = &c->digests.parts,
 		[KEPT_RULE_VERSIONS] = &c->rule_versions,
 		[KEPT_MEMBERSHIPS] = &c->memberships,
 		[KEPT_MEMBERSHIP_TEXTS] = &c->membership_texts,
@@ -371,7 +372,7 @@ static void resume(struct check_run *c, const struct check_proof *last)
 	c->proof.n_evicted_grants = last->n_evicted_grants;
 	memcpy(c->proof.digests, last->digests, sizeof(last->digests));
 	c->proof.savings = last->savings;
-	memcpy(c->proof.savings_key, last->savings_key, sizeof(last->savings_key));
+	memcpy(c->proof.weights_key, last->weights_key, sizeof(last->weights_key));
 	for (enum kept t = KEPT_POOL; t < N_LARGE; t++) {
 		c->daily->sources[t].has_rows = true;
 		c->daily->sources[t].base.has_evicted = c->is_continued;

@@ -294,6 +294,8 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	check_stock(c, e);
 	check_imports(c, e);
 	check_items(c, e);
+	check_sums(c, e);
+	check_decisions(c, e, false);
 }
 
 /* DP6 An earlier step has folded the entry. Compare it with the rows that no digest covers. */

@@ -30,9 +30,10 @@ enum kept {
 	KEPT_STORE_GRANTS,
 	KEPT_VERDICTS,
 	KEPT_REPAIRS,
-	KEPT_RELEASED, /* these four are read as a whole */
+	KEPT_RELEASED, /* these five are read as a whole */
 	KEPT_REDATED,
 	KEPT_INHERITED,
+	KEPT_DIGESTS,
 	KEPT_RULE_VERSIONS,
 	KEPT_MEMBERSHIPS, /* these four are copies of the books' rows, for one snapshot */
 	KEPT_MEMBERSHIP_TEXTS,

@@ -73,7 +73,7 @@ void check_memberships_load(struct check_run *c)
 	check_daily_limit(c, &c->membership_texts);
 	c->has_memberships = true;
 	if (check_folds_all(c))
-		crypto_shorthash_keygen(c->proof.savings_key);
+		crypto_shorthash_keygen(c->proof.weights_key);
 	pgcursor_open(&rows, c->conn, "memberships", memberships_sql, c->changed, c->changed,
 		      c->changed);
 	while (pgcursor_next(&rows))
@@ -197,7 +197,7 @@ static uint64_t weigh(const struct check_run *c, int64_t store, int64_t incarnat
 	uint64_t factor;
 
 	crypto_shorthash((uint8_t *)&factor, (const uint8_t *)period, sizeof(period),
-			 c->proof.savings_key);
+			 c->proof.weights_key);
 	return (factor | 1) * (uint64_t)amount;
 }
 

@@ -46,8 +46,8 @@ static bool is_known_as_lost(struct check_run *c, uint64_t version)
 	return is_known;
 }
 
-/* NULL: the version is lost, which is reported once. */
-static const struct rule_version *find(struct check_run *c, uint64_t version)
+/* A lost version is reported once. */
+const struct rule_version *check_find_rules(struct check_run *c, uint64_t version)
 {
 	struct published_rules *p =
 		rule_sets_add(&c->rule_sets, &(struct published_rules){ .version = version });
@@ -74,7 +74,7 @@ static const struct rule_version *find(struct check_run *c, uint64_t version)
 void check_rule_versions(struct check_run *c)
 {
 	for (size_t i = 0; i < growing_n(&c->rule_versions); i++)
-		(void)find(c, *(const uint64_t *)growing_row(&c->rule_versions, i));
+		(void)check_find_rules(c, *(const uint64_t *)growing_row(&c->rule_versions, i));
 }
 
 static const struct check_incarnation *
@@ -99,7 +99,7 @@ void check_price(struct check_run *c, const struct check_incarnation *i, const T
 	if (!reprice_is_needed(e))
 		return;
 	if (e->has_rules_version) {
-		const struct rule_version *v = find(c, e->rules_version);
+		const struct rule_version *v = check_find_rules(c, e->rules_version);
 
 		if (v == NULL)
 			return;

@@ -190,14 +190,18 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 	if (x->bytes == NULL && x->key.seq <= i->proven.journal.seq)
 		read_again(c, i, x->key.seq);
 	arena_reset(&c->arena);
-	if (x->bytes == NULL ||
-	    entry_unpack(x->bytes, x->len, i->store, i->incarnation, x->key.seq, &c->arena, &e,
-			 &why) < 0 ||
-	    (w != NULL ? refold_written_off(&c->refold, e, w, &x->booking, &why) :
+	if (x->bytes == NULL || entry_unpack(x->bytes, x->len, i->store, i->incarnation, x->key.seq,
+					     &c->arena, &e, &why) < 0) {
+		differ(c, &x->key, "a valid entry", why);
+		return;
+	}
+	check_sums(c, e); /* a write-off changes e */
+	if ((w != NULL ? refold_written_off(&c->refold, e, w, &x->booking, &why) :
 			 refold_entry(&c->refold, e, &x->booking, &why)) < 0) {
 		differ(c, &x->key, "a valid entry", why);
 		return;
 	}
+	check_decisions(c, e, w != NULL && w->has_refunded);
 	if (w == NULL || !w->has_refunded) /* or else the refund counts for no receipt */
 		check_memberships(c, e);
 	if (w == NULL || !w->is_void)

@@ -11,6 +11,7 @@
 #include "common/core/chain.h"
 #include "common/io/keys.h"
 #include "hq/core/check/refold.h"
+#include "hq/core/reports/report_rows.h"
 #include "hq/io/action_chain.h"
 #include "hq/io/check/proof_file.h"
 #include "hq/io/db/pgcursor.h"
@@ -82,6 +83,15 @@ struct check_imports {
 	struct growing owners;
 };
 
+struct check_digests {
+	bool is_checked; /* false: the proof is a daily one, and the tables below stay empty */
+	struct growing parts; /* a digest for each table, topic and month */
+	struct growing merged; /* the account that remains of each merged one */
+	struct growing rows; /* what the entry at hand adds to the reports */
+	int32_t online; /* the store ONLINE; -1: there is none */
+	bool is_prepared; /* the statement of check_read_entry() */
+};
+
 /* The tables of the books that are too large to be read each day. */
 enum check_table {
 	TABLE_HOLDING,
@@ -106,8 +116,8 @@ struct check_proof { /* what is known of a proof as a whole */
 	uint64_t n_entries, n_accounts, n_evicted_grants;
 	uint8_t texts[32]; /* hash of the accounts' texts, in their order */
 	uint64_t digests[CHECK_TABLES]; /* the hashes of all rows that were proven, by XOR */
-	uint64_t savings; /* a weighted sum of all entries' savings, and the key of its weights */
-	uint8_t savings_key[16];
+	uint64_t savings; /* a weighted sum of all entries' savings */
+	uint8_t weights_key[16]; /* of that sum, and of those in check_digests.c */
 };
 
 struct check_period { /* a closed month, as HQ's journal has it */
@@ -154,6 +164,7 @@ struct check_run {
 	struct check_budgets budgets;
 	struct check_stock stock;
 	struct check_imports imports;
+	struct check_digests digests;
 	struct growing memberships, membership_texts; /* the rows of TABLE_MEMBERSHIP */
 	bool has_memberships; /* false: they were not read, and are not checked */
 	struct growing shifts; /* the rows of the shifts' tables, of the store at hand */
@@ -302,6 +313,9 @@ void check_repairs_read(struct check_run *c, struct proof_file *f, uint8_t table
 /* check_prices.c: price a booked entry again, after it was folded. */
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e);
 
+/* The rule set of a version, which is valid until the next one is asked for. NULL: it is lost. */
+const struct rule_version *check_find_rules(struct check_run *c, uint64_t version);
+
 /* Verify the rule sets that earlier steps have used. */
 void check_rule_versions(struct check_run *c);
 
@@ -385,6 +399,46 @@ void check_tiers(struct check_run *c);
 
 /* check_actions.c: check the audit log. */
 void check_actions(struct check_run *c);
+
+/* ---- check_digests.c ---- */
+
+/* A row of a table, or what an entry adds to one. The texts are borrowed, and none is NULL. */
+struct check_row {
+	const char *table, *topic;
+	int32_t store, day; /* 0 if the table has none */
+	const char *item; /* the rest of its key */
+	const uint8_t *member; /* an account whose merges move the row; or NULL */
+	int64_t numbers[REPORT_NUMBERS];
+};
+
+void check_digests_init(struct check_run *c);
+void check_digests_finish(struct check_run *c);
+
+/* Begin a full proof's digests, before the first entry is folded. */
+void check_digests_load(struct check_run *c);
+
+/* Record that the table must have these numbers in addition. */
+void check_expect(struct check_run *c, const struct check_row *row);
+
+/* Read the tables, and report those whose digests differ. Call this when everything else is compared. */
+void check_digests_end(struct check_run *c);
+
+/* ---- check_sums.c ---- */
+
+/* Expect what a booked entry adds to the reports' sums. `e` must be as its store has signed it. */
+void check_sums(struct check_run *c, const Trib__V1__Entry *e);
+
+/* Take back what was expected of the entries that the reports' worker has not summed yet. */
+void check_sums_end(struct check_run *c);
+
+/* The entry at a position, for trib__v1__entry__free_unpacked(). NULL: there is no valid one. */
+Trib__V1__Entry *check_read_entry(struct check_run *c, struct report_ref at);
+
+/* ---- check_decisions.c ---- */
+
+/* Expect the rows of a booked entry in the tables of HQ's decisions, of coupons and of refunds. With
+ * `is_receipt_refused`, it is a refund that counts for no receipt. */
+void check_decisions(struct check_run *c, const Trib__V1__Entry *e, bool is_receipt_refused);
 
 /* ---- check_cards.c ---- */
 

@@ -66,27 +66,11 @@ void check_stock_begin_store(struct check_run *c, const struct check_store *s)
  * a store without stock is spared. */
 static Trib__V1__Entry *read_sale(struct check_run *c, const Trib__V1__Entry *e)
 {
-	static struct fold fold; /* too large for the stack */
 	const Trib__V1__Refund *r = stock_refund_of(e);
-	Trib__V1__Entry *sale = NULL;
-	struct pgcursor rows;
-	const char *why;
-	size_t len;
 
 	if (r == NULL || growing_n(&c->stock.articles) == 0)
 		return NULL;
-	pgcursor_open(&rows, c->conn, "sale", stock_sale_sql, e->node,
-		      (int)(r->of_incarnation & INT32_MAX), (long long)(r->of_seq & INT64_MAX));
-	if (pgcursor_next(&rows)) {
-		const uint8_t *bytes = pgc_bytes(&rows, 0, &len);
-
-		sale = trib__v1__entry__unpack(NULL, len, bytes);
-	}
-	pgcursor_close(&rows);
-	if (sale == NULL || (entry_check(sale, &why) == 0 && fold_entry(sale, &fold, &why) == 0))
-		return sale;
-	trib__v1__entry__free_unpacked(sale, NULL); /* the reports' worker ignores it too */
-	return NULL;
+	return check_read_entry(c, (struct report_ref){ e->node, r->of_incarnation, r->of_seq });
 }
 
 static const char *or_empty(const char *text)

@@ -26,9 +26,6 @@ FROM (
 ) r(store, sku, text, qty, is_record)
 WHERE store = @store
 
--- name: stock_sale(store %d, incarnation %d, seq %lld)
-SELECT bytes FROM trib.entry_at(@store, @incarnation, @seq)
-
 -- name: wrong_levels(store %d)
 -- columns: sku, expected, found
 -- A store's articles whose level does not follow from their movements, or which have a count with a wrong change
