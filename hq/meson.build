@@ -68,6 +68,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'api/admin/daemon_metrics.c',
   'api/admin/alerts.c',
   'api/admin/doctor.c',
+  'api/admin/nightly_proof.c',
   'api/admin/doctor_backup.c',
   'api/admin/doctor_archive.c',
   'api/admin/doctor_books.c',

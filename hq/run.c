@@ -276,6 +276,7 @@ static void on_books_opened(struct hqd *h)
 	book_pack_start(h);
 	archive_start();
 	finance_jobs_start(h);
+	api_start_nightly_proof(h);
 	liability_report_start(h);
 	quota_watch_wake(h);
 	fleet_start(h);

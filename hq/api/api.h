@@ -83,6 +83,12 @@ void api_examine_crm(struct examination *e, void (*done)(struct examination *e))
  * problem. */
 void api_examine_backup(const struct hqd *h, json_t *findings);
 
+/* nightly_proof.c: start its worker, whenever the books can be written again. */
+void api_start_nightly_proof(struct hqd *h);
+
+/* Add the finding about the last proof, unless `findings` is NULL. Returns whether it is a problem. */
+bool api_examine_proof(const struct hqd *h, json_t *findings);
+
 /* doctor_limits.c: add a finding for each limit of which the chain has used 80 %. */
 void api_examine_limits(const struct hqd *h, json_t *findings);
 bool api_is_backup_failing(const struct hqd *h);

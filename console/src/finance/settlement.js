@@ -4,6 +4,7 @@ import { ElButton, html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, day, moment, money } from '../format.js'
+import { LastCheck } from '../ledger/books-check.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
 import { storeColumn } from '../parts/marks.js'
@@ -198,6 +199,7 @@ const Month = {
               ${data.closed && closingInWords(data.closed)}
             </p>
             ${data.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload} />`)}
+            ${data.state === 'open' && may('books') && html`<${LastCheck} />`}
             ${data.blockers.length > 0 && html`<${Blockers} data=${data} />`}
             <${Debts} data=${data} />
           `,

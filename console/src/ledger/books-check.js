@@ -23,7 +23,7 @@ function Verdict({ of: { last, has_failed: hasFailed, as_of: now } }) {
     : html`<${State} of="matched" as=${t('账目无误', 'No differences')} />`
 }
 
-/* For Today. If HQ cannot be reached, that page says so itself. */
+/* For Today, and for a month that is still to be closed. If HQ cannot be reached, that page says so itself. */
 export const LastCheck = {
   setup() {
     const state = load(PATH)
@@ -118,11 +118,12 @@ const Summary = ({ of: data }) => html`<section class="card verdict">
   }
   <p class="hint">
     ${t(
-      '账目核对由门店签名的流水重算所有余额和分录，再与账目比对，不影响收银。请每天核对一次；月结前请做全量核对，' +
-        '它会重读全部流水，可能需要几分钟。',
+      '账目核对由门店签名的流水重算所有余额和分录，再与账目比对，不影响收银。总部每晚自动核对，每周做一次全量核对。' +
+        '全量核对会重读全部流水并核对报表，可能需要几分钟；月结前请再做一次。',
       'The check computes every balance and posting from the stores’ signed journals, ' +
-        'and compares the books with them. Stores keep selling. Run it each day. ' +
-        'Before you close a month, run the full check: it reads all old entries again, which may take minutes.',
+        'and compares the books with them. Stores keep selling. HQ runs it each night, and the full check each week. ' +
+        'That one reads all old entries again and covers the reports, which may take minutes. ' +
+        'Run it before you close a month.',
     )}
   </p>
 </section>`

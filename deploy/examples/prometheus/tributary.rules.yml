@@ -108,6 +108,15 @@ groups:
           summary_zh: "收到总部无法入账的流水"
           action_zh: "这些流水已隔离保存，不计入任何合计，相关账户后续流水同样隔离。请先在未结异常（book.exception）中查明门店和原因，再处理这些账户的款项。"
 
+      - alert: TributaryProofFailing
+        expr: tributary_hq_proof_failing == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The books check has found differences, or has not run"
+          action: "Run tribctl doctor at HQ."
+          summary_zh: "账目核对发现差异，或未能完成"
+          action_zh: "在总部执行 tribctl doctor。"
       - alert: TributaryBackupFailing
         expr: tributary_hq_backup_failing == 1
         for: 5m

@@ -489,6 +489,7 @@ class Chain:
         hq["postgres"] = postgres
         hq["settings"] = {"postgres": postgres, "chain_name": self._chain_name(), "dual_approval": "no",
                           "renewal_store": ONLINE_STORE, "report_sums_s": 5,
+                          "proof_hour": -1,  # the sample's nights pass in seconds
                           "console_dir": os.path.join(self.programs, "console"),
                           "listen": f"tcp://{self._listen()}",
                           "enroll_listen": f"tcp://{self._listen()}",

@@ -1,4 +1,6 @@
 /* Admin API: checks the books in a child process, so that the loop never waits. Called by gate.c. */
+#include "hq/api/admin/check.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -28,7 +30,8 @@ extern char **environ;
 struct child {
 	struct hqd *h;
 	char task[32 + HTTP_SEGMENT_BYTES]; /* the assignment of CHECK_TASK */
-	struct http_request *req; /* NULL: it has been answered */
+	struct http_request *req; /* NULL: it has been answered, or there is none */
+	checks_done *done; /* or NULL */
 	pid_t pid;
 	ev_io out; /* the pipe from its stdout */
 	ev_timer reap;
@@ -268,24 +271,24 @@ static void on_output(struct ev_loop *loop, ev_io *w, int revents)
 		free(books.result);
 		books.result = result;
 		books.is_running = false;
+		if (c->done != NULL)
+			c->done(c->h, result);
 	} else {
 		free(result);
 	}
 	ev_timer_start(loop, &c->reap);
 }
 
-/* `of` is the store or the day of a task that has one. If wait_s is not below 0, the request waits at most so long. */
-static void start(struct hqd *h, struct http_request *req, const char *task, const char *of,
-		  int64_t wait_s)
+/* `of` is the store or the day of a task that has one. NULL: errno is EBUSY, or says why no process has started. */
+static struct child *start_child(struct hqd *h, const char *task, const char *of)
 {
 	bool is_trace = strcmp(task, TRACE) == 0;
 	struct child *c;
 
 	if (n_children >= CHILDREN_MAX || (is_trace && is_tracing) ||
 	    (of == NULL && books.is_running)) {
-		api_reply_error(req, CODE_RATE_LIMITED, NULL,
-				api_detail("已有核对正在进行", "a check is running already"));
-		return;
+		errno = EBUSY;
+		return NULL;
 	}
 	c = xcalloc(1, sizeof(*c));
 	c->h = h;
@@ -293,11 +296,12 @@ static void start(struct hqd *h, struct http_request *req, const char *task, con
 	snprintf(c->task, sizeof(c->task), CHECK_TASK "=%s%s", task, of != NULL ? of : "");
 	ev_init(&c->out, on_output);
 	ev_timer_init(&c->watch, on_watch, 0., WATCH_S);
-	c->out.data = c->watch.data = c;
+	ev_timer_init(&c->reap, on_reap, 0, REAP_S);
+	ev_init(&c->patience, on_impatient);
+	c->out.data = c->watch.data = c->reap.data = c->patience.data = c;
 	if (!spawn(c, !is_trace)) { /* a trace writes */
 		free(c);
-		api_reply_failed(req, ERR_FULL, strerror(errno));
-		return;
+		return NULL;
 	}
 	n_children++;
 	is_tracing = is_tracing || is_trace;
@@ -308,13 +312,37 @@ static void start(struct hqd *h, struct http_request *req, const char *task, con
 		books.is_running = true;
 		books.read = books.to_read = 0;
 	}
+	return c;
+}
+
+/* If wait_s is not below 0, the request waits at most so long. */
+static void start(struct hqd *h, struct http_request *req, const char *task, const char *of,
+		  int64_t wait_s)
+{
+	struct child *c = start_child(h, task, of);
+
+	if (c == NULL && errno == EBUSY) {
+		api_reply_error(req, CODE_RATE_LIMITED, NULL,
+				api_detail("已有核对正在进行", "a check is running already"));
+		return;
+	}
+	if (c == NULL) {
+		api_reply_failed(req, ERR_FULL, strerror(errno));
+		return;
+	}
 	c->req = req;
-	ev_timer_init(&c->reap, on_reap, 0, REAP_S);
-	c->reap.data = c;
-	ev_timer_init(&c->patience, on_impatient, (double)wait_s, 0.);
-	c->patience.data = c;
+	ev_timer_set(&c->patience, (double)wait_s, 0.);
 	if (wait_s >= 0)
 		ev_timer_start(h->loop, &c->patience);
+}
+
+bool checks_start(struct hqd *h, bool is_full, checks_done *done)
+{
+	struct child *c = start_child(h, is_full ? "full" : "daily", NULL);
+
+	if (c != NULL)
+		c->done = done;
+	return c != NULL;
 }
 
 void call_check_books(struct call *c)
@@ -333,19 +361,29 @@ void call_show_check(struct call *c)
 		reply_result(c->req, books.result);
 }
 
-void call_show_checks(struct call *c)
+bool checks_is_unfinished(void)
+{
+	return books.id != 0 && !books.is_running && books.result == NULL;
+}
+
+json_t *checks_read_kept(const struct hqd *h, const char *file)
 {
 	char *text = xmalloc(OUTPUT_MAX);
-	json_t *last = NULL;
+	json_t *kept = NULL;
 	size_t len;
 
-	if (file_read(c->h->data_dir, CHECK_LAST_FILE, text, OUTPUT_MAX, &len) == 0)
-		last = json_loadb(text, len, 0, NULL);
+	if (file_read(h->data_dir, file, text, OUTPUT_MAX, &len) == 0)
+		kept = json_loadb(text, len, 0, NULL);
 	free(text);
+	return kept;
+}
+
+void call_show_checks(struct call *c)
+{
 	call_reply(c, json_pack("{s:o, s:o?, s:o?, s:b}", "as_of", api_time(hq_wall_ms()), "last",
-				last, "running", books.is_running ? progress_json() : NULL,
-				"has_failed",
-				books.id != 0 && !books.is_running && books.result == NULL));
+				checks_read_kept(c->h, CHECK_LAST_FILE), "running",
+				books.is_running ? progress_json() : NULL, "has_failed",
+				checks_is_unfinished()));
 }
 
 /* ---- one journal ---- */

@@ -92,6 +92,10 @@ static void measure_books(const struct hqd *h, struct metrics *m)
 	metrics_gauge(m, "tributary_hq_backup_failing",
 		      "1 while the backups fail, lag, are old, or have failed their trial.",
 		      api_is_backup_failing(h), 0);
+	metrics_gauge(
+		m, "tributary_hq_proof_failing",
+		"1 if the last books check found a difference, did not finish, or is overdue.",
+		api_examine_proof(h, NULL), 0);
 	metrics_gauge(m, "tributary_hq_archive_failing",
 		      "1 while the archive does not answer, or lacks rows.",
 		      archive == ARCHIVE_DOWN || archive == ARCHIVE_INCOMPLETE, 0);

@@ -382,6 +382,7 @@ static void finish(struct examination *e)
 	standby_examine(e->findings);
 	if (h->is_ready) {
 		check_booking(h, e->findings);
+		(void)api_examine_proof(h, e->findings);
 		api_examine_backup(h, e->findings);
 		api_examine_replica(e->findings);
 		api_examine_archive(h, e->findings);

@@ -1,5 +1,6 @@
 #include "hq/io/check/check.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <sodium.h>
@@ -341,16 +342,17 @@ static void compare_all(struct check_run *c)
 
 /* The file is not in the database, for the same reason as the proof's rows. If it cannot be written,
  * the older one is removed, so that nobody takes an old success for the last result. */
-static void keep_result(const struct check_run *c, json_t *result, const char *data_dir)
+static void keep_result(const struct check_run *c, json_t *result, const char *data_dir,
+			const char *file)
 {
 	char *text, path[PATH_MAX];
 
 	json_object_set(result, "differences", c->differences);
 	text = sqljson_finish(
 		json_pack("{s:o, s:O}", "at", api_time(hq_wall_ms()), "result", result));
-	if (file_write(data_dir, CHECK_LAST_FILE, text, strlen(text), 0600) < 0) {
-		perror("trib-hq: books-check: " CHECK_LAST_FILE);
-		snprintf(path, sizeof(path), "%s/" CHECK_LAST_FILE, data_dir);
+	if (file_write(data_dir, file, text, strlen(text), 0600) < 0) {
+		fprintf(stderr, "trib-hq: books-check: %s: %s\n", file, strerror(errno));
+		snprintf(path, sizeof(path), "%s/%s", data_dir, file);
 		(void)unlink(path);
 	}
 	free(text);
@@ -530,7 +532,9 @@ int check_main(const struct config *config)
 	}
 	result = books_result(&c, c.goes_on ? NULL : why_full, started);
 	if (task != NULL)
-		keep_result(&c, result, data_dir);
+		keep_result(&c, result, data_dir, CHECK_LAST_FILE);
+	if (task != NULL && !c.goes_on)
+		keep_result(&c, result, data_dir, CHECK_LAST_FULL_FILE);
 	r = print_result(&c, result);
 	finish(&c);
 	return r;

@@ -11,6 +11,7 @@
 #define CHECK_REPLICA "TRIB_CHECK_REPLICA" /* likewise */
 #define CHECK_STEP "TRIB_CHECK_STEP" /* likewise, for tests: the entries of a full proof's step */
 #define CHECK_LAST_FILE "last-check.json" /* in the data folder */
+#define CHECK_LAST_FULL_FILE "last-full-check.json"
 
 /* Recompute the books in one snapshot, and print the result as one JSON object:
  *
@@ -26,7 +27,8 @@
  *   custody DAY see trace.h
  *
  * With the first two, lines before the result report the progress: entries read, and all that are
- * to be read. They also keep the result in CHECK_LAST_FILE, as {"at", "result"}.
+ * to be read. They also keep the result in CHECK_LAST_FILE, as {"at", "result"}, and that of
+ * a full proof in CHECK_LAST_FULL_FILE too.
  *
  * If CHECK_REPLICA has the three numbers of a struct replica_reference, the check reads the replica
  * of `postgres_reports`. It waits until that has all that the primary has now, or fails.
