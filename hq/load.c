@@ -120,8 +120,8 @@ static int load_chain(struct hqd *h, const PGresult *r)
 	if (strcmp(PQgetvalue(r, 0, BOOKS_KEYS_MAC), term()->keys_mac) != 0) {
 		log_event(
 			LOG_LEVEL_CRITICAL, "other_keys",
-			"hint=\"the books are kept with another account.key; restore that file from a"
-			" backup\"");
+			"hint=\"the books are kept with another account.key or records.key; restore both"
+			" files from a backup\"");
 		return ERR_INVALID;
 	}
 	if (get_u64(r, 0, BOOKS_ROSTER_VERSION) < h->roster_version)

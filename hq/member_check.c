@@ -1,15 +1,18 @@
 #include "hq/member_check.h"
 
+#include <limits.h>
+#include <sodium.h>
 #include <stdio.h>
 
+#include "common/io/config/daemon_paths.h"
 #include "hq/io/check/check_run.h"
 #include "hq/io/members/member_vault.h"
 
 #define NEWEST_SQL "SELECT trib.member_of(account) FROM trib.member_change ORDER BY no DESC LIMIT 1"
 
-static bool can_decrypt(const struct node_keys *keys, const char *changes)
+static bool can_decrypt(const struct records_key *key, const char *changes)
 {
-	json_t *record = member_vault_open(keys, changes);
+	json_t *record = member_vault_open(key, changes);
 	bool can = record != NULL;
 
 	json_decref(record);
@@ -18,13 +21,15 @@ static bool can_decrypt(const struct node_keys *keys, const char *changes)
 
 int member_check_main(const struct config *config)
 {
-	char why[KEYS_WHY_BYTES];
+	char path[PATH_MAX], why[KEYS_WHY_BYTES];
 	const char *failure = NULL;
-	struct node_keys keys;
+	struct records_key key;
 	PGresult *rows;
 	PGconn *conn;
 
-	if (node_keys_load(config_string(config, "hq", "data_dir"), &keys, why) < 0) {
+	snprintf(path, sizeof(path), "%s/" RECORDS_KEY_FILE,
+		 config_string(config, "hq", "data_dir"));
+	if (secret_file_read(path, key.bytes, sizeof(key.bytes), why) < 0) {
 		fprintf(stderr, "trib-hq: member-check: %s\n", why);
 		return 1;
 	}
@@ -32,14 +37,15 @@ int member_check_main(const struct config *config)
 	rows = PQexec(conn, NEWEST_SQL);
 	if (PQresultStatus(rows) != PGRES_TUPLES_OK)
 		failure = PQerrorMessage(conn);
-	else if (PQntuples(rows) > 0 && !can_decrypt(&keys, PQgetvalue(rows, 0, 0)))
-		failure = "the keys in data_dir do not decrypt the members of this database";
+	else if (PQntuples(rows) > 0 && !can_decrypt(&key, PQgetvalue(rows, 0, 0)))
+		failure = RECORDS_KEY_FILE
+			" in data_dir does not decrypt the members of this database";
 	if (failure != NULL)
 		fprintf(stderr, "trib-hq: member-check: %s\n", failure);
 	else
 		printf("{\"members_read\": %d}\n", PQntuples(rows));
 	PQclear(rows);
 	PQfinish(conn);
-	node_keys_wipe(&keys);
+	sodium_memzero(&key, sizeof(key));
 	return failure != NULL;
 }

@@ -78,7 +78,8 @@ static int load_secret(const char *name, uint8_t *ret, size_t len)
 	return r;
 }
 
-/* Only a new chain gets new keys. With another account.key, each card would have another account. */
+/* Only a new chain gets new keys. With another account.key, each card would have another account. With another
+ * records.key, no member's record could be read or found. */
 static bool has_lost_key(const char *name)
 {
 	if (data_dir_has(hq.data_dir, name) || !data_dir_has(hq.data_dir, HAS_BOOKS_FILE))
@@ -96,7 +97,8 @@ static int load_keys(void)
 	uint8_t token[32];
 	char text[65];
 
-	if (has_lost_key(KEYS_FILE) || has_lost_key(ACCOUNT_KEY_FILE))
+	if (has_lost_key(KEYS_FILE) || has_lost_key(ACCOUNT_KEY_FILE) ||
+	    has_lost_key(RECORDS_KEY_FILE))
 		return ERR_NOT_FOUND;
 	if (node_keys_load_or_create(hq.data_dir, &hq.keys, why) < 0) {
 		fprintf(stderr, "trib-hq: %s\n", why);
@@ -104,6 +106,7 @@ static int load_keys(void)
 	}
 	crypto_generichash(hq.chain, sizeof(hq.chain), label, sizeof(label), hq.keys.sign_pub, 32);
 	if (load_secret(ACCOUNT_KEY_FILE, hq.account_key, sizeof(hq.account_key)) < 0 ||
+	    load_secret(RECORDS_KEY_FILE, hq.records_key.bytes, sizeof(hq.records_key.bytes)) < 0 ||
 	    load_secret(ADMIN_TOKEN_FILE, token, sizeof(token)) < 0)
 		return ERR_IO;
 	sodium_bin2hex(text, sizeof(text), token, sizeof(token));
@@ -507,6 +510,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	book_destroy(hq.book);
 	link_context_destroy(hq.links);
 	node_keys_wipe(&hq.keys);
+	sodium_memzero(&hq.records_key, sizeof(hq.records_key));
 	log_event(LOG_LEVEL_NOTICE, "stopped", NULL);
 	return background_leave(status); /* a thread may wait for a name server */
 }

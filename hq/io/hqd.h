@@ -234,6 +234,10 @@ struct hq_region {
 	bool is_status_dirty;
 };
 
+struct records_key { /* see member_vault.h */
+	uint8_t bytes[32];
+};
+
 struct down_fresh;
 struct http_client;
 struct route;
@@ -355,6 +359,7 @@ struct hqd {
 	struct node_keys keys;
 	uint8_t chain[16];
 	uint8_t account_key[ACCOUNT_KEY_BYTES];
+	struct records_key records_key;
 	uint8_t admin_token_hash[32];
 	uint32_t hq_epoch;
 	uint32_t n_skips; /* how often HQ has skipped decision numbers, after a possible restore */

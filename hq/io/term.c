@@ -10,13 +10,16 @@ static struct term ours;
 
 static void compute_keys_mac(const struct hqd *h)
 {
-	char account_key[2 * ACCOUNT_KEY_BYTES + 1], curve_key[65];
+	char account_key[2 * ACCOUNT_KEY_BYTES + 1], curve_key[65], records_key[65];
 	uint8_t mac[SEALING_MAC_BYTES];
 
 	sodium_bin2hex(account_key, sizeof(account_key), h->account_key, sizeof(h->account_key));
 	sodium_bin2hex(curve_key, sizeof(curve_key), h->keys.curve_pub, 32);
-	sealing_mac(&h->keys, "trib.same-keys.v1", (const char *const[]){ account_key, curve_key },
-		    2, mac);
+	sodium_bin2hex(records_key, sizeof(records_key), h->records_key.bytes,
+		       sizeof(h->records_key.bytes));
+	sealing_mac(&h->keys, "trib.same-keys.v1",
+		    (const char *const[]){ account_key, curve_key, records_key }, 3, mac);
+	sodium_memzero(records_key, sizeof(records_key));
 	sodium_memzero(account_key, sizeof(account_key));
 	sodium_bin2hex(ours.keys_mac, sizeof(ours.keys_mac), mac, sizeof(mac));
 }

@@ -12,7 +12,7 @@
  *       can only read. So two processes never both commit, on any of their connections.
  *   FO3 After each connect, the writer makes one synchronous commit before it reads the state.
  *       Otherwise HQ could acknowledge a commit that is visible but not replicated.
- *   FO4 A process with another node.keys or account.key never begins a term.
+ *   FO4 A process with another node.keys, account.key or records.key never begins a term.
  *   FO5 A promoted replica counts as the same database, unless it lacks something that this
  *       process has seen committed. */
 #ifndef TRIB_HQ_TERM_H

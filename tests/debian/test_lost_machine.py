@@ -63,7 +63,7 @@ class Debian12(unittest.TestCase, LostMachine):
             wait_until(self.counters[code].health, what=f"{code} answers, which")
 
     def lose_machine(self):
-        keys = re.findall("[0-9a-f]{64}", self.there("cat /var/lib/trib-hq/{node.keys,account.key}"))
+        keys = re.findall("[0-9a-f]{64}", self.there("cat /var/lib/trib-hq/{node.keys,account.key,records.key}"))
         secrets = [ONLINE_CARD, PHONE, NAME, self.key, *keys]
         self.nas.run(f"grep -rqaF {' '.join(f'-e {secret}' for secret in secrets)} {self.folder}; test $? = 1")
         with self.on_lan():

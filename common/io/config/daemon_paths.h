@@ -21,6 +21,7 @@
 #define ENDPOINTS_FILE "endpoints.json"
 #define CERTIFICATE_FILE "certificate.bin" /* a store's or relay's; enrolment writes it last */
 #define ACCOUNT_KEY_FILE "account.key" /* HQ's */
+#define RECORDS_KEY_FILE "records.key" /* HQ's: it seals the members' records */
 #define LOCK_FILE "lock" /* HQ's and trib-crm's */
 #define USERS_FILE "users" /* HQ's: it has verifiers of passwords */
 #define SETUP_TOKEN_FILE "setup.token" /* HQ's, while `trib-hq setup` runs */

@@ -20,6 +20,7 @@ const struct daemon_facts daemon_hq = {
 	.stops = "books",
 	.secrets = { { KEYS_FILE, false },
 		     { ACCOUNT_KEY_FILE, false },
+		     { RECORDS_KEY_FILE, false },
 		     { ADMIN_TOKEN_FILE, true },
 		     { USERS_FILE, true },
 		     { "approvals", true },

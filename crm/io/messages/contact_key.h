@@ -1,6 +1,6 @@
 /* The key with which trib-crm hashes contacts (CR6), and signs the paths of its public listener.
  *
- * HQ derives the key from its own node.keys, so opt-outs and old links outlive this daemon's data
+ * HQ derives the key from its own records.key, so opt-outs and old links outlive this daemon's data
  * folder. The folder has a copy, so that a member can opt out while HQ is down. */
 #ifndef TRIB_CRM_CONTACT_KEY_H
 #define TRIB_CRM_CONTACT_KEY_H

@@ -72,13 +72,13 @@ static void check_conditions(struct call *c, call_handler *go_on)
 
 /* ---- a page ---- */
 
-/* The masked name and phone number, as a new object. Both are null if keys is NULL. Any thread may call this. */
-static json_t *masked_member(const struct node_keys *keys, const char *changes)
+/* The masked name and phone number, as a new object. Both are null if key is NULL. Any thread may call this. */
+static json_t *masked_member(const struct records_key *key, const char *changes)
 {
 	json_t *record = NULL, *masked;
 
-	if (keys != NULL)
-		record = member_vault_open(keys, changes);
+	if (key != NULL)
+		record = member_vault_open(key, changes);
 	masked = member_masked(record);
 	json_decref(record);
 	return masked;
@@ -95,7 +95,7 @@ static json_t *member_json(struct hqd *h, const PGresult *r, int row)
 {
 	return json_pack("{s:o, s:o, s:s, s:s, s:s, s:s, s:I, s:o, s:o, s:o, s:s, s:o}", "account",
 			 api_account(r, row, LIST_MEMBERS_ACCOUNT), "member",
-			 masked_member(streams_may_decide(h) ? &h->keys : NULL,
+			 masked_member(streams_may_decide(h) ? &h->records_key : NULL,
 				       pg_text(r, row, LIST_MEMBERS_CHANGES)),
 			 "card_no_masked", pg_text(r, row, LIST_MEMBERS_CARD_NO_MASKED),
 			 "home_store", pg_text(r, row, LIST_MEMBERS_HOME_STORE), "tier",
@@ -157,7 +157,7 @@ static json_t *name_json(struct call *c, const PGresult *r, int row)
 {
 	return json_pack("{s:o, s:o, s:s}", "account", api_account(r, row, MEMBER_NAMES_ACCOUNT),
 			 "member",
-			 masked_member(streams_may_decide(c->h) ? &c->h->keys : NULL,
+			 masked_member(streams_may_decide(c->h) ? &c->h->records_key : NULL,
 				       pg_text(r, row, MEMBER_NAMES_CHANGES)),
 			 "card_no_masked", pg_text(r, row, MEMBER_NAMES_CARD_NO_MASKED));
 }
@@ -216,11 +216,11 @@ static const struct export_column columns[N_COLUMNS] = {
 	[COLUMN_TAGS] = { "Tags", "标签", XLSX_TEXT, false },
 };
 
-static bool fill(struct export_row *ret, const PGresult *r, int row, void *keys)
+static bool fill(struct export_row *ret, const PGresult *r, int row, void *key)
 {
 	const char *store = pg_text(r, row, LIST_MEMBERS_HOME_STORE);
 	json_t *account = api_account(r, row, LIST_MEMBERS_ACCOUNT);
-	json_t *member = masked_member(keys, pg_text(r, row, LIST_MEMBERS_CHANGES));
+	json_t *member = masked_member(key, pg_text(r, row, LIST_MEMBERS_CHANGES));
 
 	export_put(ret, COLUMN_ACCOUNT, json_string_value(account));
 	export_put(ret, COLUMN_CARD,
@@ -251,10 +251,10 @@ static bool fill(struct export_row *ret, const PGresult *r, int row, void *keys)
 	return true;
 }
 
-static void destroy_keys(void *keys)
+static void destroy_key(void *key)
 {
-	sodium_memzero(keys, sizeof(struct node_keys));
-	free(keys);
+	sodium_memzero(key, sizeof(struct records_key));
+	free(key);
 }
 
 #define KIND_WITH(n)          \
@@ -264,23 +264,23 @@ static void destroy_keys(void *keys)
 	  .columns = columns, \
 	  .n_columns = n,     \
 	  .fill = fill,       \
-	  .destroy = destroy_keys }
+	  .destroy = destroy_key }
 
 /* A file outlasts the verification of the books. So it is refused meanwhile, and not written without names. */
 static void export(struct call *c)
 {
 	static const struct export_kind with_crm = KIND_WITH(N_COLUMNS),
 					without = KIND_WITH(COLUMN_STAGE);
-	struct node_keys *keys;
+	struct records_key *key;
 
 	if (!streams_may_decide(c->h)) {
 		api_refuse(c->req, HQ_ERROR_BOOKS_UNVERIFIED);
 		return;
 	}
-	keys = xmalloc(sizeof(*keys));
-	*keys = c->h->keys;
+	key = xmalloc(sizeof(*key));
+	*key = c->h->records_key;
 	call_set(c, "has_figures", json_boolean(crm_is_enrolled()));
-	call_export(c, crm_is_enrolled() ? &with_crm : &without, STATEMENT(list_members), keys);
+	call_export(c, crm_is_enrolled() ? &with_crm : &without, STATEMENT(list_members), key);
 }
 
 void call_export_members(struct call *c)

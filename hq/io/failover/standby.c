@@ -90,8 +90,8 @@ static void log_state(const struct hqd *h, bool is_open, bool has_other_keys)
 {
 	if (has_other_keys && !standby.has_other_keys)
 		log_event(LOG_LEVEL_ERROR, "standby_other_keys",
-			  "hint=\"this trib-hq will never take over; give it the node.keys and"
-			  " account.key of the active one\"");
+			  "hint=\"this trib-hq will never take over; give it the node.keys,"
+			  " account.key and records.key of the active one\"");
 	else if (!has_other_keys && is_open && !h->is_standby)
 		log_event(LOG_LEVEL_NOTICE, "standby", NULL);
 }

@@ -1,7 +1,12 @@
 /* Encrypts members' records for the database, and computes the keyed hashes by which HQ finds them.
  *
- * Both keys are derived from HQ's file node.keys. So a stolen database dump reveals no record, and
- * the chain needs no backup beyond that of its keys. */
+ * All keys are derived from HQ's file records.key, which is random. So a stolen database dump reveals no record, and
+ * no record depends on HQ's signing key. A sealed change names its key, so that a later version can keep two keys while
+ * it seals the records anew:
+ *
+ *   the key's id (8 bytes) ‖ nonce (24) ‖ the padded JSON, encrypted ‖ tag (16)
+ *
+ * The hashes in a change's row are made with the same key. */
 #ifndef TRIB_HQ_MEMBER_VAULT_H
 #define TRIB_HQ_MEMBER_VAULT_H
 
@@ -28,7 +33,7 @@ void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t
 json_t *member_vault_read(const struct hqd *h, const char *changes);
 
 /* The same without the log, so any thread may call it. */
-json_t *member_vault_open(const struct node_keys *keys, const char *changes);
+json_t *member_vault_open(const struct records_key *records_key, const char *changes);
 
 /* The other values that a field of `record` has had in its changes, as a new array. The one that was
  * replaced last comes first. */

@@ -145,6 +145,7 @@ class Kept(BackupCase, InstalledChain):
         files = self.there(f"{RESTIC} ls --tag files latest").split()
 
         self.assertLessEqual({"/etc/tributary/hq.conf", "/var/lib/trib-hq/node.keys", "/var/lib/trib-relay/node.keys",
+                              "/var/lib/trib-hq/records.key",
                               "/var/lib/trib-store/ca.key"}, set(files))
         self.assertNotRegex(" ".join(files), r"journal|spool\.db|proof\.db|/backup/|setup\.")
 

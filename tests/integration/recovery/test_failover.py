@@ -125,7 +125,7 @@ class Waiting(FailoverCase):
         self.assertIn("\ntributary_hq_standby_missing 1\n", text_of(f"{self.chain.hq()['url']}/metrics"))
 
     def test_a_standby_with_other_keys_never_takes_over(self):
-        standbys = [self.add(change=change_key(name)) for name in ("account.key", "node.keys")]
+        standbys = [self.add(change=change_key(name)) for name in ("account.key", "node.keys", "records.key")]
         self.finds(self.chain.hq(), "standby_other_keys")
         term = self.term()
 
@@ -134,7 +134,7 @@ class Waiting(FailoverCase):
         for standby in standbys:
             self.wait_for_reports(standby, 2)
 
-        self.assertEqual((self.term(), *map(mode_of, standbys)), (term, "standby", "standby"))
+        self.assertEqual((self.term(), *map(mode_of, standbys)), (term, *["standby"] * 3))
         self.assertEqual(self.finds(standbys[0], "standby_other_keys")["standby_other_keys"]["state"], "problem")
 
     def test_a_frozen_process_that_has_lost_its_term_has_no_session_left_and_exits(self):

@@ -1,7 +1,12 @@
 """No daemon makes a key anew while data depends on the old one. The tests take key files away from a real chain."""
 
 import contextlib
+import hashlib
 import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
 
 import pytest
 
@@ -78,14 +83,41 @@ class LostKeys(Examining):
         self.assertEqual([p.name for p in path.parent.glob("webhook.*")], ["webhook.key"])
 
     def test_hq_makes_no_key_for_books_that_exist(self):
-        for name in ("node.keys", "account.key"):
+        for name in ("node.keys", "account.key", "records.key"):
             with self.subTest(name), self.without(self.chain.hq(), name) as path:
                 self.expect_refusal(f"{name} is missing")
                 self.assertFalse(path.exists())
 
-    def test_hq_refuses_another_account_key(self):
-        with self.without(self.chain.hq(), "account.key") as path:
-            path.touch(0o600)
-            path.write_text("ab" * 32 + "\n")
+    def test_hq_refuses_another_key(self):
+        for name in ("account.key", "records.key"):
+            with self.subTest(name), self.without(self.chain.hq(), name) as path:
+                path.touch(0o600)
+                path.write_text("ab" * 32 + "\n")
 
-            self.expect_refusal("another account.key")
+                self.expect_refusal("another account.key or records.key")
+
+    def test_a_folder_that_seems_new_seals_nothing_beside_the_old_records(self):
+        with self.without(self.chain.hq(), "records.key") as path:
+            path.with_name("has-books").unlink()
+
+            self.expect_refusal("another account.key or records.key")
+
+    def test_a_record_names_its_key_and_needs_no_other(self):
+        data = pathlib.Path(self.chain.hq()["data"])
+        key = bytes.fromhex((data / "records.key").read_text())
+        key_id = hashlib.blake2b(key=key, digest_size=32, salt=b"\4", person=b"tribmemb").hexdigest()[:16]
+        wait_until(lambda: self.chain.sql("SELECT no FROM trib.member_change"))
+        alone = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copy(data / "records.key", alone)
+        settings = pathlib.Path(self.chain.hq()["config"]).read_text()
+        (alone / "hq.conf").write_text(re.sub("(?m)^data_dir.*", f"data_dir = {alone}", settings))
+        check = [self.chain.program("trib-hq"), "member-check", "--config", alone / "hq.conf"]
+
+        with_own = subprocess.run(check, capture_output=True, text=True, check=False)
+        (alone / "records.key").write_text("ab" * 32 + "\n")
+        with_other = subprocess.run(check, capture_output=True, text=True, check=False)
+
+        self.assertEqual(self.chain.sql("SELECT DISTINCT encode(substr(sealed, 1, 8), 'hex') FROM trib.member_change"),
+                         [[key_id]])
+        self.assertEqual(with_own.stdout, '{"members_read": 1}\n', with_own.stderr)
+        self.assertIn("records.key in data_dir does not decrypt", with_other.stderr)
