@@ -106,7 +106,8 @@ static bool find_caller(struct store *s, const struct http_request *req, struct 
 
 	if (bearer == NULL && s->api->counter.is_on)
 		return counter_find_caller(s, req, ret, token);
-	if (!lanes_find(&s->api->lanes, bearer, &who) || who.is_counter)
+	if (!lanes_find(&s->api->lanes, bearer, &who) || who.is_counter ||
+	    (who.is_admin && http_is_proxied(req)))
 		return false;
 	*ret = who;
 	return true;

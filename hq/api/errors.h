@@ -61,6 +61,10 @@ struct http_request;
 	X(HQ_ERROR_TOKEN_ENDED, 401, "token_ended", \
 	  "令牌已到期。请重新登录，或用 tribctl user token 换发。", \
 	  "This token has ended. Sign in again, or get a new one with tribctl user token.") \
+	X(HQ_ERROR_ROOT_TOKEN_FROM_OUTSIDE, 403, "forbidden", \
+	  "总部主机上的令牌（如 admin.token）不能经代理或公网使用。请在总部主机上使用，或以用户身份登录。", \
+	  "The tokens of HQ's machine, such as admin.token, do not work through a proxy or from the Internet. " \
+	  "Use them on that machine, or sign in as a user.") \
 	X(HQ_ERROR_WRONG_PASSWORD, 401, "wrong_password", \
 	  "用户名或密码不正确。", \
 	  "The name or the password is wrong.") \

@@ -42,6 +42,16 @@ bool api_is_admin_token(const struct hqd *h, const char *token)
 	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
 }
 
+static bool is_public(const struct hqd *h)
+{
+	return config_has(h->config, "hq", "console_domain");
+}
+
+bool api_is_from_outside(const struct hqd *h, const struct http_request *req)
+{
+	return is_public(h) ? !http_is_local(req) : http_is_proxied(req);
+}
+
 /* The command holds a lock on the file, so a token that a killed command or a copy of the folder has left is void. */
 static bool is_token_in(const struct hqd *h, const char *file, const char *token)
 {
@@ -154,6 +164,12 @@ static void identify(struct caller *c, const struct http_request *req)
 		u = users_admin();
 	} else {
 		c->kind = u != NULL ? CALLER_LATE : CALLER_UNAUTHENTICATED;
+		return;
+	}
+	if ((u == users_admin() || (u->role->rights & RIGHT_CRM)) &&
+	    api_is_from_outside(c->h, req)) {
+		c->kind = CALLER_OUTSIDE;
+		c->is_signed_in = false;
 		return;
 	}
 	c->kind = u == users_admin() ? CALLER_ADMIN : CALLER_USER;
@@ -501,7 +517,14 @@ void api_on_request(void *ctx, struct http_request *req)
 	const struct route *r = route_find(h->up->routes, req, &why_not);
 	/* A counter's call that has ended meanwhile must not continue as an anonymous one. */
 	bool is_open = r != NULL && (r->flags & ROUTE_OPEN) && !counter_calls_has_ticket(req);
+	/* metrics.token is root's too. Other machines read a public HQ's figures at `metrics_listen`. */
+	bool hides_metrics = strcmp(http_path(req), "/metrics") == 0 && is_public(h) &&
+			     !http_is_local(req);
 
+	if (hides_metrics) {
+		api_refuse(req, HQ_ERROR_ROOT_TOKEN_FROM_OUTSIDE);
+		return;
+	}
 	if (monitor_on_request(&h->monitor, req))
 		return;
 	if (c == NULL &&
@@ -516,6 +539,8 @@ void api_on_request(void *ctx, struct http_request *req)
 		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
 	else if (!is_open && c->kind == CALLER_LATE)
 		api_refuse(req, HQ_ERROR_TOKEN_ENDED);
+	else if (!is_open && c->kind == CALLER_OUTSIDE)
+		api_refuse(req, HQ_ERROR_ROOT_TOKEN_FROM_OUTSIDE);
 	else if (r == NULL)
 		api_reply_error(req, why_not, NULL, NULL);
 	else if (check_route(req, r))

@@ -17,6 +17,7 @@ struct proposal_kind;
 enum caller_kind {
 	CALLER_UNAUTHENTICATED,
 	CALLER_LATE, /* with a token that has ended */
+	CALLER_OUTSIDE, /* with a token of root's, where api_is_from_outside() */
 	CALLER_ADMIN,
 	CALLER_USER,
 	CALLER_COUNTER, /* an employee at a counter, who has no user's rights: see counter_calls.h */
@@ -55,6 +56,10 @@ struct user *api_find_user(const struct http_request *req, struct user_token **r
 
 /* Whether this is the text of admin.token. token may be NULL. */
 bool api_is_admin_token(const struct hqd *h, const char *token);
+
+/* Whether the request may come from the Internet: through a proxy, or from another machine once HQ has a public name.
+ * Root's tokens are refused then. They never end, have no second factor, and are in each backup. */
+bool api_is_from_outside(const struct hqd *h, const struct http_request *req);
 
 /* The administrator's rights at present. They are the same with the token and in the console. */
 unsigned api_admin_rights(const struct hqd *h);

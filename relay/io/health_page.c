@@ -74,7 +74,7 @@ static bool is_authorized(const struct relayd *d, const struct http_request *req
 {
 	const char *token = http_bearer(req);
 
-	return token != NULL && strlen(token) == strlen(d->admin_token) &&
+	return token != NULL && !http_is_proxied(req) && strlen(token) == strlen(d->admin_token) &&
 	       sodium_memcmp(token, d->admin_token, strlen(token)) == 0;
 }
 

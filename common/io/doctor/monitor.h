@@ -10,6 +10,7 @@
  *       no token. /metrics needs none from the same machine; callers on other machines need the
  *       token in DATA/metrics.token. On the separate address `metrics_listen`, /metrics always
  *       needs that token, because that address may be on any network and accepts any host name.
+ *       An HQ with `console_domain` serves /metrics to other machines only there.
  *   O2  A request that a proxy has marked as forwarded (Forwarded, X-Forwarded-For, Via) counts as
  *       coming from another machine. If a local proxy does not mark a request, the daemon cannot
  *       distinguish it from a local program's request.

@@ -71,14 +71,19 @@ const char *http_peer(const struct http_request *req)
 	return req->peer;
 }
 
-bool http_is_local(const struct http_request *req)
+bool http_is_proxied(const struct http_request *req)
 {
 	static const char *const proxied[] = { "Forwarded", "X-Forwarded-For", "Via" };
 
 	for (size_t i = 0; i < sizeof(proxied) / sizeof(proxied[0]); i++)
 		if (http_header(req, proxied[i]) != NULL)
-			return false;
-	return req->is_near;
+			return true;
+	return false;
+}
+
+bool http_is_local(const struct http_request *req)
+{
+	return req->is_near && !http_is_proxied(req);
 }
 
 uint64_t http_taken_us(const struct http_request *req)

@@ -138,6 +138,9 @@ bool http_is_encrypted(const struct http_request *req);
 const char *http_body(const struct http_request *req, size_t *ret_len); /* NUL behind it */
 const char *http_peer(const struct http_request *req); /* "127.0.0.1:53422" or "unix", for logs */
 
+/* Whether a proxy has marked the request as forwarded. No daemon accepts its admin.token then. */
+bool http_is_proxied(const struct http_request *req);
+
 /* Whether the caller is on this machine, and no proxy says that it speaks for somebody else. */
 bool http_is_local(const struct http_request *req);
 

@@ -254,6 +254,8 @@ void call_sign_in(struct call *c)
 		call_refuse(c, CODE_UNKNOWN_FIELD, "admin_token",
 			    "仅用于管理后台，且不能与其他字段同时使用",
 			    "is only for the console, and without other fields");
+	else if (is_admin && api_is_from_outside(c->h, c->req))
+		api_refuse(c->req, HQ_ERROR_ROOT_TOKEN_FROM_OUTSIDE);
 	else if (is_admin)
 		sign_in_admin(c);
 	else if (name == NULL || password == NULL)

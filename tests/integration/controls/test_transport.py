@@ -1,5 +1,7 @@
 """HQ and a relay send HSTS, accept no cookie as a bearer token, and trust X-Forwarded-For only from the proxies that
-`trusted_proxies` names. The tests play a proxy by connecting from one of two loopback addresses."""
+`trusted_proxies` names. No daemon accepts root's tokens through a proxy.
+
+The tests play a proxy by connecting from one of two loopback addresses."""
 
 import contextlib
 import http.client
@@ -11,11 +13,12 @@ import unittest
 import pytest
 
 import console
-from harness import Chain, Numbered, wait_until
+from harness import Chain, Numbered, http as fetch, wait_until
 from listeners import address_of, tls_context
 from web import record_hq_answer
 
 PAGE = ("Trib-Console", "click")
+FORWARDED = ("X-Forwarded-For", "203.0.113.9")
 PROXY, OTHER = "127.0.0.2", "127.0.0.1"
 
 
@@ -47,6 +50,7 @@ class Transport(Numbered, unittest.TestCase):
             with open(node["config"], "a", encoding="utf-8") as config:
                 config.write("tls_listen = 127.0.0.1:0\n")
             cls.chain.restart_with(node, f"trusted_proxies = {PROXY}, 10.1.0.0/17 2001:db8:1::/48")
+        cls.auditor = cls.chain.tribctl("user", "add", "reader", "--role", "auditor")["token"]
         cls.password = console.open_to_users(cls.chain)["users"][0]["password"]
 
     def sign_in(self, node, name, *headers, **options):
@@ -62,7 +66,7 @@ class Transport(Numbered, unittest.TestCase):
 
     def logged_address(self, source, *forwarded):
         hq = self.chain.hq()
-        answer = send(hq, "GET /v1/log", ("Authorization", f"Bearer {hq['token']}"),
+        answer = send(hq, "GET /v1/log", ("Authorization", f"Bearer {self.auditor}"),
                       *(("X-Forwarded-For", line) for line in forwarded), source=source)
         return [row for row in json.loads(answer.text)["items"] if row["call"] == "GET /v1/log"][-1]["from"]
 
@@ -104,6 +108,26 @@ class Transport(Numbered, unittest.TestCase):
                         for client in ["192.0.2.7"] * 6 + ["192.0.2.8"]]
 
             self.assertEqual(statuses, [401] * 5 + [429, 401])
+
+    def test_no_daemon_accepts_its_admin_token_through_a_proxy(self):
+        for node, refusal in zip((*self.nodes, self.chain.store("0101")), (403, 401, 401)):
+            token = pathlib.Path(node["data"], "admin.token").read_text("ascii").strip()
+
+            statuses = [fetch(f"{node['url']}/v1/doctor", token=token, headers=dict(marks))[0]
+                        for marks in ([], [FORWARDED], [("Forwarded", "for=203.0.113.9")])]
+
+            self.assertEqual(statuses, [200, refusal, refusal], node["name"])
+
+    def test_the_administrator_can_neither_sign_in_nor_use_a_session_through_a_proxy(self):
+        hq = self.chain.hq()
+        body = {"admin_token": hq["token"]}
+
+        outside, inside = (send(hq, "POST /v1/session", PAGE, *marks, body=body) for marks in ([FORWARDED], []))
+        cookie = ("Cookie", inside.headers["Set-Cookie"].split(";")[0])
+        uses = [send(hq, "GET /v1/users", PAGE, cookie, *marks).status for marks in ([FORWARDED], [])]
+
+        self.assertEqual((outside.status, outside.headers["Set-Cookie"], uses), (403, None, [403, 200]))
+        self.assertIn("do not work through a proxy", outside.text)
 
     def test_a_wrong_list_of_proxies_is_refused(self):
         path = pathlib.Path(self.chain.dir, "wrong.conf")

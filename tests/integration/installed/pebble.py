@@ -25,6 +25,17 @@ def start_pebble(machine):
     machine.run(f"cat {TRUSTED}/pebble.crt >>/etc/ssl/certs/ca-certificates.crt")
 
 
+def check_roots_tokens(case):
+    """They work on the machine, but neither through Caddy nor at HQ's own port from another address."""
+    case.there("ip address replace 203.0.113.9/32 dev lo")
+    ways = ("https://127.0.0.1:7405", f"https://{CONSOLE}", "--interface 203.0.113.9 https://127.0.0.1:7405")
+    for file, path in (("hq/admin.token", "/v1/users"), ("hq/metrics.token", "/metrics"),
+                       ("crm/hq.token", "/v1/crm/chain")):
+        bearer = f'-H "Authorization: Bearer $(head -c 64 /var/lib/trib-{file})"'
+        statuses = [case.there(f"curl -kso /dev/null -w '%{{http_code}}' {bearer} {way}{path}") for way in ways]
+        case.assertEqual(statuses, ["200", "403", "403"], file)
+
+
 def check_domain(case, is_page_on):
     """`case` is an InstalledChain with trib-crm."""
     case.expect(1, "hq.invalid does not resolve", "trib-hq setup --domain hq.invalid")
@@ -38,7 +49,7 @@ def check_domain(case, is_page_on):
                          f"https://{CONSOLE}/v1/invitation "
                          """--json '{"invitation": "wrong", "password": "plum trees by the gate"}'""")
     case.assertIn("invitation_invalid", sign_in)
-    case.assertEqual(case.there(f"curl -so /dev/null -w '%{{http_code}}' https://{CONSOLE}/metrics"), "401")
+    check_roots_tokens(case)
     case.assertEqual(case.there(f"curl -fsS https://{CONSOLE}/readyz"), "ok\n")  # for a cloud's site monitor
     case.assertEqual(case.there(f"curl -so /dev/null -w '%{{http_code}}' https://{PAGE}/"),
                      "200" if is_page_on else "404")
