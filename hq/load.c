@@ -21,6 +21,7 @@
 #include "hq/io/hqd.h"
 #include "hq/io/recovery/recovery_job.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/relays/stolen_relays.h"
 #include "hq/io/streams.h"
 #include "hq/io/term.h"
 #include "hq/io/users/user_store.h"
@@ -133,6 +134,7 @@ static int load_chain(struct hqd *h, const PGresult *r)
 	if (h->first_rules < get_u64(r, 0, BOOKS_FIRST_RULES))
 		h->first_rules = get_u64(r, 0, BOOKS_FIRST_RULES);
 	ingest_set_first_open_day(h->ingest, (int32_t)pg_int(r, 0, BOOKS_FIRST_OPEN_DAY));
+	stolen_relays_load(h, pg_text(r, 0, BOOKS_STOLEN_RELAYS));
 	if (!has_books && file_write(h->data_dir, HAS_BOOKS_FILE, "", 0, 0600) < 0)
 		log_event(LOG_LEVEL_WARNING, "not_written", "file=%s", HAS_BOOKS_FILE);
 	if (h->has_failover && !h->is_ready)

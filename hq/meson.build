@@ -288,6 +288,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/relays/relays_status.c',
   'io/relays/relays_watermark.c',
   'io/relays/roster.c',
+  'io/relays/stolen_relays.c',
   'io/reports/replica.c',
   'io/reports/report_articles.c',
   'io/reports/report_step.c',

@@ -52,6 +52,7 @@
 #include "hq/io/approvals/provider_settings.h"
 #include "hq/io/relays/fleet.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/relays/stolen_relays.h"
 #include "hq/io/reports/report_sums.h"
 #include "hq/io/streams.h"
 #include "hq/io/term.h"
@@ -273,6 +274,7 @@ static void on_books_opened(struct hqd *h)
 	retention_start(h);
 	user_store_start(h, on_user_changed);
 	user_recovery_start(h);
+	stolen_relays_start(h);
 	expiry_start(h);
 	tier_review_start(h);
 	db_clock_start(h);

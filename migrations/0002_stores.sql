@@ -19,6 +19,7 @@ CREATE TABLE trib.chain (
 	-- The stores' hosts that were lost together with the database, until the recovery ends: each one's
 	-- certificate in hex, with the last of its entries that the backup has.
 	lost_hosts jsonb NOT NULL DEFAULT '{}',
+	stolen_relays jsonb NOT NULL DEFAULT '{}', -- by their CURVE keys; see hq/io/relays/stolen_relays.h
 	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
 	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
 	pruned_seqs bigint[] NOT NULL DEFAULT '{}', -- for each of them, how far its host has applied that log, or 0
@@ -56,7 +57,7 @@ CREATE TABLE trib.region_role (
 	PRIMARY KEY (role, region)
 );
 
--- The keys of replaced relays. With them, a relay may still deliver its spool.
+-- The keys of replaced relays. With them, a relay may still deliver its spool, unless it is stolen.
 CREATE TABLE trib.replaced_relay (
 	curve_key bytea PRIMARY KEY CHECK (length(curve_key) = 32),
 	sign_key bytea NOT NULL CHECK (length(sign_key) = 32),

@@ -180,12 +180,20 @@ static int region_set(struct ctl *ctl, const struct args *args)
 
 static int region_replace(struct ctl *ctl, const struct args *args)
 {
+	bool is_stolen = args_has(args, "stolen");
 	char path[PATH_BYTES];
+	int r;
 
 	if (region_path(args, "/replace", path) != EXIT_OK)
 		return EXIT_USAGE;
-	return enrollment_request(ctl, path,
-				  json_pack("{s:s}", "reason", args_value(args, "reason")));
+	r = enrollment_request(ctl, path,
+			       json_pack("{s:o*, s:s}", "stolen", is_stolen ? json_true() : NULL,
+					 "reason", args_value(args, "reason")));
+	if (is_stolen && (r == EXIT_OK || r == EXIT_PARTLY) && ctl->format == FORMAT_TABLE)
+		say(T("HQ refuses the old relay for ever. The region's managers need new passwords: "
+		      "tribctl user reset NAME",
+		      "总部已永久拒绝旧中继。该区域的区域经理须重新设置密码：tribctl user reset 用户名"));
+	return r;
 }
 
 const struct command region_commands[] = {
@@ -231,11 +239,16 @@ const struct command region_commands[] = {
 	  .zh = "修改区域名称" },
 	{ .verb = { "replace", region_replace },
 	  .positions = { { "N", true } },
-	  .options = { REASON },
+	  .options = { { "stolen", NULL, false,
+			 "refuse the old relay, and end its managers' passwords",
+			 "拒绝旧中继，并作废其区域经理的密码" },
+		       REASON },
 	  .en = "Make a code with which a new relay takes the place of a lost one",
 	  .zh = "生成入网码，用新中继接替损坏或丢失的中继",
 	  .more_en =
-		  "Nothing changes until the code is used. Then the stores find the new relay by themselves.",
-	  .more_zh = "入网码使用之前一切照旧；使用之后，各门店会自行找到新中继。" },
+		  "Nothing changes until the code is used. Then the stores find the new relay by themselves.\n"
+		  "Only --stolen works at once, without approval, and cannot be undone.",
+	  .more_zh = "入网码使用之前一切照旧；使用之后，各门店会自行找到新中继。\n"
+		     "只有 --stolen 立即生效，无须审批，且不能撤销。" },
 	{ 0 },
 };

@@ -251,6 +251,12 @@ struct hq_region *streams_find_relay(const struct hqd *h, const uint8_t curve_ke
 	return r;
 }
 
+void streams_name_relay(const uint8_t curve_key[32], char ret[LINK_USER_ID_BYTES])
+{
+	sodium_bin2base64(ret, LINK_USER_ID_BYTES, curve_key, 32,
+			  sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+}
+
 static void set_keys(struct hqd *h, struct hq_region *r, const uint8_t *sign_key,
 		     const uint8_t *curve_key)
 {
@@ -261,8 +267,7 @@ static void set_keys(struct hqd *h, struct hq_region *r, const uint8_t *sign_key
 	r->is_enrolled = true;
 	memcpy(r->sign_key, sign_key, sizeof(r->sign_key));
 	memcpy(r->curve_key, curve_key, sizeof(r->curve_key));
-	sodium_bin2base64(r->user_id, sizeof(r->user_id), curve_key, sizeof(r->curve_key),
-			  sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+	streams_name_relay(curve_key, r->user_id);
 }
 
 void streams_add_replaced(struct hqd *h, int32_t region, const uint8_t sign_key[32],

@@ -73,6 +73,9 @@ void streams_add_replaced(struct hqd *h, int32_t region, const uint8_t sign_key[
 /* The relay with this CURVE key, also a replaced one; or NULL. */
 struct hq_region *streams_find_relay(const struct hqd *h, const uint8_t curve_key[32]);
 
+/* Write the user id that the relay with this key has on its link. */
+void streams_name_relay(const uint8_t curve_key[32], char ret[LINK_USER_ID_BYTES]);
+
 /* Record that the store was seen online ago_ms ago, unless it has been seen since. */
 void streams_heard(struct hq_stream *s, int64_t ago_ms);
 

@@ -100,7 +100,13 @@ paths:
             schema:
               type: object
               required: [reason]
-              properties: {reason: {$ref: '#/components/schemas/Reason'}}
+              properties:
+                stolen:
+                  type: boolean
+                  description: >-
+                    At once and without approval, refuse each relay that the region has had so far, and end the
+                    credentials of the region's managers who have a password.
+                reason: {$ref: '#/components/schemas/Reason'}
               additionalProperties: false
       responses:
         '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/RelayCode'}}}}

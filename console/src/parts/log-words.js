@@ -100,7 +100,7 @@ export function detailsInWords({ call, store, request }) {
     ...(topic === 'expenses' && request ? expensesInWords(request) : []),
     asked.phone,
     asked.home && t('承接门店：', 'cards go to ') + storeName(asked.home),
-    asked.stolen && t('主机被盗', 'stolen'),
+    asked.stolen && t('被盗', 'stolen'),
     amounts(asked),
   ]
     .filter((text, i, all) => text && all.indexOf(text) === i)

@@ -381,6 +381,22 @@ export const renameRegion = ({ region, name }, chain) =>
     submit: values => send(`/regions/${region}/settings`, values, chain),
   })
 
+const OLD_RELAY = {
+  name: 'old',
+  label: () => t('旧中继', 'The old relay'),
+  options: [
+    ['lost', () => t('损坏或不再使用', 'Has failed, or is retired')],
+    ['stolen', () => t('被盗或不再可信', 'Is stolen or untrusted')],
+  ],
+  hint: ({ old }) =>
+    old === 'stolen' &&
+    t(
+      '总部将立即永久拒绝旧中继，无须审批，不能撤销。该区域的区域经理的密码随即作废，请到“用户”页为他们重置登录。',
+      'HQ refuses the old relay at once and for ever, without approval. The passwords of the region’s managers end: ' +
+        'reset their sign-in under Users.',
+    ),
+}
+
 /* For the region's first relay, or for one that replaces it. */
 export const issueRelayCode = ({ region, name, state }, chain) =>
   openForm({
@@ -391,5 +407,9 @@ export const issueRelayCode = ({ region, name, state }, chain) =>
         'You get the enrolment code for a new relay. Nothing changes until it is used. ' +
           'Then the stores find the new relay by themselves.',
       ) + whenPermitted(),
-    submit: values => send(`/regions/${region}/${state === 'new' ? 'enroll' : 'replace'}`, values, chain),
+    fields: state === 'new' ? [] : [OLD_RELAY],
+    submit: ({ old, reason }) => {
+      const body = old === 'stolen' ? { stolen: true, reason } : { reason }
+      return send(`/regions/${region}/${state === 'new' ? 'enroll' : 'replace'}`, body, chain)
+    },
   })

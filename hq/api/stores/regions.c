@@ -9,6 +9,7 @@
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/relays/relays.h"
+#include "hq/io/relays/stolen_relays.h"
 #include "hq/io/streams.h"
 #include "hq/api/stores/regions.sql.h"
 
@@ -113,10 +114,12 @@ static bool has_relay(struct hqd *h, int32_t region)
 
 static bool use_permit(struct call *c, const char *action)
 {
+	json_t *terms = api_terms_of(c);
 	char region[12];
 
+	(void)json_object_del(terms, "stolen"); /* that part needs no approval */
 	snprintf(region, sizeof(region), "%d", (int)call_int(c, "region"));
-	return api_use_permit(c->req, &relay_proposals, action, region, api_terms_of(c),
+	return api_use_permit(c->req, &relay_proposals, action, region, terms,
 			      call_text(c, "reason"));
 }
 
@@ -133,12 +136,26 @@ void call_enroll_region(struct call *c)
 			     on_issued, c);
 }
 
+static void on_old_relay_handled(void *ctx, int err, const char *message)
+{
+	struct call *c = ctx;
+
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else if (use_permit(c, "replace_relay"))
+		enroll_issue_next_relay(c->h, (int32_t)call_int(c, "region"),
+					call_text(c, "reason"), on_issued, c);
+}
+
+/* Stopping a stolen relay never waits for approval. Only the code for the new one does. */
 void call_replace_region(struct call *c)
 {
 	int32_t region = (int32_t)call_int(c, "region");
 
 	if (!has_relay(c->h, region))
 		api_refuse(c->req, HQ_ERROR_NO_RELAY_TO_REPLACE);
-	else if (use_permit(c, "replace_relay"))
-		enroll_issue_next_relay(c->h, region, call_text(c, "reason"), on_issued, c);
+	else if (call_bool(c, "stolen"))
+		stolen_relays_add(c->h, region, on_old_relay_handled, c);
+	else
+		on_old_relay_handled(c, 0, NULL);
 }

@@ -16,6 +16,7 @@
 #include "hq/io/down/rules.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/relays/fleet.h"
+#include "hq/io/relays/stolen_relays.h"
 #include "hq/io/streams.h"
 
 #define DOWN_PATIENCE_MS 60000
@@ -34,7 +35,11 @@ static enum link_verdict admit(void *ctx, const uint8_t key[LINK_KEY_BYTES],
 {
 	struct hqd *h = ctx;
 	const struct hq_region *r = streams_find_relay(h, key);
+	char user_id[LINK_USER_ID_BYTES];
 
+	streams_name_relay(key, user_id); /* restored books may not know that relay */
+	if (stolen_relays_has(user_id))
+		return LINK_REVOKED;
 	if (r == NULL && (h->recovery->state != RECOVERY_VERIFIED ||
 			  hq_mono_ms() < h->unknown_relays_until_ms)) {
 		/* We may have lost its certificate. There are only a few such names, so that
@@ -387,7 +392,7 @@ static void on_message(void *ctx, const struct link_peer *peer, const uint8_t *d
 	const Trib__V1__Envelope *e;
 	int err;
 
-	if (!h->is_ready || h->is_stopping)
+	if (!h->is_ready || h->is_stopping || stolen_relays_has(peer->user_id))
 		return;
 	err = envelope_unpack(&relays.reader, data, len, &e);
 	if (r == NULL) {

@@ -295,3 +295,22 @@ class Settings(ConsoleCase):
         page.see("Gets no alerts", ".recipients")
         self.ask("finance1", "POST alert-recipients/monitor/remove", WHY)
         self.approve()
+
+
+@pytest.mark.extended
+class StolenRelay(ConsoleCase):
+    @classmethod
+    def make_chain(cls):
+        return OneDayChain(stores=1, regions=1)
+
+    def test_the_form_of_a_new_relay_shuts_a_stolen_one_out(self):
+        page = self.page
+        self.visit("approver1", "/store-settings")
+        page.click("Replace relay")
+
+        page.choose("The old relay", "Is stolen or untrusted")
+        page.see("at once and for ever")
+        page.look("stolen-relay-form")
+        page.submit()
+
+        self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.chain, jsonb_each(stolen_relays)"), [["1"]])

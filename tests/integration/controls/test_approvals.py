@@ -175,6 +175,26 @@ class Codes(ApprovalsCase):
         self.expect(200, "zhao", *request)
 
 
+@pytest.mark.extended
+class StolenRelay(ApprovalsCase):
+    def test_it_is_stopped_at_once_and_the_repeated_command_ends_no_new_password(self):
+        def state():
+            user = next(u for u in self.expect(200, "admin", "GET users")["items"] if u["name"] == "sun")
+            return self.expect(200, "zhao", "GET regions/1")["state"], user["has_password"]
+
+        self.hire("sun", "regional_manager")
+        wait_until(lambda: state() == ("online", True))
+        command = ("region", "replace", "1", "--stolen", *REASON)
+
+        proposal = self.tribctl("zhao", *command, status=6)
+
+        self.assertEqual(state(), ("offline", False))
+        self.join(self.permitted("admin", "POST users/sun/reset", WHY)["invitation"])
+        self.approve(proposal)
+        self.assertIn("code", self.tribctl("zhao", *command))
+        self.assertEqual(state(), ("offline", True))
+
+
 @pytest.mark.slow
 class Forgeries(ApprovalsCase):
     def adjustment(self, fen=100):

@@ -10,7 +10,7 @@ WHY = ("--reason", "test")
 class RelayChain(Chain):
     """A chain whose relays can be replaced."""
 
-    def replace_relay(self, region, keeps_address=False):
+    def replace_relay(self, region, keeps_address=False, options=()):
         """Replace the region's relay by a new machine; returns the old one."""
         old = self.relay(region)
         new = self._new_node(old["name"] + "b", "trib-relay", "relay")
@@ -19,7 +19,7 @@ class RelayChain(Chain):
                            for key in ("listen", "enroll_listen")}
         new["settings"]["http_listen"] = self._listen()
         self._start_link(new, self.hq())
-        self._enroll(new, self.tribctl("region", "replace", str(region), *WHY)["code"], "hq",
+        self._enroll(new, self.tribctl("region", "replace", str(region), *options, *WHY)["code"], "hq",
                      self.hq())
         self._start_node(new)
         new["token"] = self._admin_token(new)

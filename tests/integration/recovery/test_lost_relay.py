@@ -1,6 +1,7 @@
-"""`tribctl region replace` replaces a relay that was lost with its keys."""
+"""`tribctl region replace` replaces a relay that was lost with its keys, or stolen."""
 
 import pathlib
+import re
 import shutil
 
 import pytest
@@ -9,6 +10,7 @@ import console
 from assignment_case import WHY, AssignmentCase
 from harness import http, wait_until
 from ports import free_port
+from restore_case import BackedUpChain
 
 
 @pytest.mark.extended
@@ -97,3 +99,45 @@ class LostRelay(AssignmentCase):
         self.order("0201", "sales", amount=10400)
         self.chain.wait_booked()
         self.prove(100)
+
+
+@pytest.mark.slow
+class StolenRelay(AssignmentCase):
+    def is_refused(self, relay):
+        """Start the relay anew. Returns False if HQ welcomes it."""
+        self.chain.kill(relay)
+        log = pathlib.Path(self.chain.log(relay["name"]))
+        before = len(log.read_text("utf-8"))
+        self.chain.spawn(relay)
+        found = wait_until(lambda: re.search("why=refused|uplink_up", log.read_text("utf-8")[before:]))
+        return found[0] == "why=refused"
+
+    def managers(self):
+        return {u["name"]: u["has_password"] for u in self.chain.tribctl("user", "list") if "region" in u["name"]}
+
+    def test_hq_refuses_it_also_after_a_restore_and_its_managers_lose_their_passwords(self):
+        chain = self.chain = self.enterContext(BackedUpChain(stores=2, regions=2))
+        console.open_to_users(chain)
+        self.open_card("0101", 10000)
+        dump = chain.dump()
+
+        old = chain.replace_relay(1, options=["--stolen"])
+        self.order("0101", "sales", amount=4000)  # the old relay still runs
+        chain.wait_booked()
+
+        self.assertTrue(self.is_refused(old))
+        self.assertEqual(self.managers(), {"region1": False, "region2": True})
+        self.prove(6000)
+
+        chain.restore(dump)
+
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.chain WHERE stolen_relays <> '{}' AND NOT is_restored"))
+        self.assertTrue(self.is_refused(old))
+        self.assertEqual(self.managers(), {"region1": False, "region2": True})
+
+        pathlib.Path(chain.hq()["data"], "stolen-relays").unlink()  # as at a standby
+        chain.restart(chain.hq())
+
+        self.assertTrue(self.is_refused(old))
+        self.order("0101", "sales", amount=1000)
+        chain.wait_booked()

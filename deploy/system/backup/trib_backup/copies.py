@@ -21,7 +21,7 @@ COPIED = RUN_DIR / "copied.json"  # what the last copy had
 READ_BACK = RUN_DIR / "read-back.json"  # the time of the last dump of which a copy was read back
 
 # A restore must not undo what these files of the data folders record.
-URGENT = ("users", "opt-outs", "revoked", "approvals", "payments", "certificates")
+URGENT = ("users", "opt-outs", "revoked", "approvals", "payments", "certificates", "stolen-relays")
 
 
 def read_changes(hq, saved_books):
