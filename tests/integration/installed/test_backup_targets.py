@@ -1,4 +1,5 @@
 """A damaged target is noticed within a day, and a restore goes on without what it cannot read. S3 works too.
+A new recovery key begins new backups.
 
 Each class boots one machine. The tests flip single bits in the files of the restic repositories."""
 
@@ -156,6 +157,36 @@ class Hourly(DamageCase):
         self.assertEqual(self.there("trib-backup list").splitlines()[:-1], before)
         self.assertEqual(self.sql("SELECT positions FROM trib.backup WHERE tool = 'restic'"), "")
         self.assertIn('"daily": 0', self.there("cat /run/trib-backup/schedule.json"))
+
+
+@pytest.mark.extended
+class NewKey(DamageCase):
+    def replace_key(self, folder):
+        """Returns the old key."""
+        printed = self.expect(0, f"now go to {self.target}/{folder},",
+                              "trib-backup setup --new-key && systemctl stop trib-backup.timer")
+        self.assertIn("The old key still opens all earlier backups", printed)
+        old, self.made["recovery_key"] = self.made["recovery_key"], re.search(r"Recovery key +(\S+)", printed)[1]
+        return old
+
+    def test_only_the_new_key_opens_the_new_backups_and_a_restore_finds_them(self):
+        self.there(f"restic -q -r {self.target}/new-1 -p /etc/passwd init")  # as an interrupted run leaves it
+        first = self.replace_key("new-2")
+        second = self.replace_key("new-3")
+        self.copy(700)
+
+        for key in (first, second):
+            for repository in ("new-3", "new-3/copies"):
+                self.expect(1, "wrong password",
+                            f"RESTIC_PASSWORD={key} restic -r {self.target}/{repository} list keys")
+            self.expect(1, "the recovery key was replaced", f"RECOVERY_KEY={key} trib-backup restore {self.target}")
+        self.assertNotIn("may have newer", self.expect(
+            0, "new-3", f"RECOVERY_KEY={self.made['recovery_key']} trib-backup list {self.target}"))
+        self.there(f"rm -r {self.target}/{{,new-2/}}{{config,copies,data,index,keys,locks,snapshots}}")
+        self.lose_and_restore()
+
+        self.assertEqual(self.balance(), 5700)
+        self.expect(0, "no difference", "trib-backup trial")
 
 
 @pytest.mark.extended

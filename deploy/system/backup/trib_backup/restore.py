@@ -117,8 +117,12 @@ def choose_snapshot(target, snapshots, wanted):
 def choose_backup(target, snapshots, wanted):
     """Returns the snapshot to restore, whether it is a copy, and its manifest."""
     chosen, is_copy = choose_snapshot(target, snapshots, wanted)
+    at, number = local_time(chosen["time"]), chosen["id"][:8]
+    if wanted is None and by_age([chosen, *of_kind(snapshots, "retired")])[-1] is not chosen:
+        raise Failure(tr(f"the recovery key was replaced, and this one opens only the backups up to {at}. Use the new "
+                         f"key. If that is lost, add --backup {number}",
+                         f"恢复密钥已更换，这个密钥只能打开截至 {at} 的备份。请使用新密钥；如果新密钥已丢失，请加上 --backup {number}"))
     if wanted is None and not is_younger(chosen, OLD_S):
-        at, number = local_time(chosen["time"]), chosen["id"][:8]
         raise Failure(tr(f"the newest backup here is from {at}. Has the chain changed its target since? "
                          f"If not, add --backup {number}",
                          f"这里最新的备份是 {at} 的，此后是否更换过备份位置？如果没有，请加上 --backup {number}"))

@@ -154,7 +154,7 @@ def check_not_put_back(target, snapshots):
     """Raise PutBack if one of these backups or copies has this machine's number, but the machine has never made it. A
     snapshot of the machine was then put back, or a clone of it runs. A clone must not stop a chain in the middle of a
     day, so the services are stopped only if the newer backup is from before this boot, or from this very boot."""
-    newer = [s for s in of_kind(snapshots, "files")
+    newer = [s for s in of_kind(snapshots, "files") + of_kind(snapshots, "retired")
              if value_of(s, "machine") == str(target.machine) and int(value_of(s, "no")) > (read_json(NUMBER) or 0)]
     if not newer:
         return

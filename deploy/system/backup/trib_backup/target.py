@@ -6,6 +6,7 @@ The first tag of a snapshot says what it is:
     files     a backup: configuration, data folders and the manifest. `no=` counts these, and `books=` names the dump.
               `machine=` is the machine's number, `boot=` its boot's id, and `manual` marks one of `trib-backup save`
     machine   written by each restore. `no=` counts the machines, so a replaced one can find out that it is replaced
+    retired   the last one, if the backups have gone on elsewhere with a new key. It is counted like a backup
 
 The folder `copies` in it is a second repository. Its snapshots are the minute's copies, which are tagged and counted
 like the backups. Snapshots are ordered by their numbers, because a clock may have been wrong.
@@ -181,7 +182,7 @@ class Target:
         return copies
 
     def successor(self):
-        """The target that replaces this one if it is damaged. It is inside the first one, so a restore finds it."""
+        """The target that follows this one after damage or a leak. It is inside the first, so a restore finds it."""
         first, number = re.fullmatch(r"(.*?)(?:/new-(\d+))?/*", self.top).groups()
         return Target(f"{first}/new-{int(number or 0) + 1}", self.credentials, self.key, self.machine, self.books)
 
@@ -290,6 +291,11 @@ class Target:
         write_file(RUN_DIR / "machine", str(number))
         self.back_up(["machine", f"no={number}"], RUN_DIR / "machine", timeout=PATIENCE_S)
 
+    def retire(self, number):
+        """Record that newer backups have another key, so that nobody takes the last one here for the newest."""
+        write_file(RUN_DIR / "retired", str(number))
+        self.back_up(["retired", f"no={number}", f"machine={self.machine}"], RUN_DIR / "retired", timeout=PATIENCE_S)
+
     def verify(self, *arguments):
         """Run a command of restic that only reads, without the cache, which would hide damage. A network's disk that is
         away for a moment looks damaged too, so that counts only the second time."""
@@ -325,19 +331,32 @@ def is_absent(error):
     return isinstance(error, NoBackups) and re.search(MISSING, str(error)) is not None
 
 
+def find_unused(candidate):
+    """This target, or the first of its successors, that has no repository."""
+    while True:
+        try:
+            with contextlib.suppress(Damaged, WrongKey):
+                candidate.snapshots()
+        except NoBackups:
+            return candidate
+        candidate = candidate.successor()
+
+
 def list_successors(first):
-    """The successors of a target that have backups."""
-    found, candidate, gap = [], first, 0
+    """The successors of a target that have backups. Those before a readable one may have an earlier key."""
+    found, unreadable, candidate, gap = [], [], first, 0
     while gap <= SUCCESSOR_GAP:
         candidate, gap = candidate.successor(), gap + 1
         try:
             candidate.snapshots()
             found, gap = [*found, candidate], 0
+            unreadable = [(location, error) for location, error in unreadable if not isinstance(error, WrongKey)]
         except (Damaged, WrongKey, NoBackups) as error:
             gap = gap if isinstance(error, NoBackups) else 0
             if not is_absent(error):
-                say(f"warning: {candidate.location} may have newer backups: {error}",
-                    f"注意：{candidate.location} 中可能有更新的备份：{error}")
+                unreadable.append((candidate.location, error))
+    for location, error in unreadable:
+        say(f"warning: {location} may have newer backups: {error}", f"注意：{location} 中可能有更新的备份：{error}")
     return found
 
 
