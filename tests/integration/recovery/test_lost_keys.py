@@ -121,3 +121,14 @@ class LostKeys(Examining):
                          [[key_id]])
         self.assertEqual(with_own.stdout, '{"members_read": 1}\n', with_own.stderr)
         self.assertIn("records.key in data_dir does not decrypt", with_other.stderr)
+
+    def test_deleting_an_admin_token_replaces_it(self):
+        for node in (self.chain.hq(), self.chain.relay(1), self.chain.store("0101")):
+            with self.subTest(node["name"]), self.without(node, "admin.token") as path:
+                self.chain.start(node)
+
+                statuses = [http(f"{node['url']}/v1/doctor", token=file.read_text().strip())[0]
+                            for file in (path.with_suffix(".kept"), path)]
+
+                self.chain.kill(node)
+                self.assertEqual(statuses, [401, 200])
