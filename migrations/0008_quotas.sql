@@ -24,6 +24,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('issued', 'store', 'fen', 'day', 'alert', 10000000, 50),
 	('unverifiable', 'store', 'fen', 'day', 'alert', 200000, 55), -- collected by the tender `other`
 	('paid_out', 'store', 'fen', 'day', 'alert', 500000, 60),
+	('cash_refunds', 'store', 'fen', 'day', 'alert', 500000, 62), -- of sales
 	('gateway_refunds', 'store', 'fen', 'day', 'refused', 500000, 65), -- beyond it, they wait for finance
 	('points_earned', 'store', 'points', 'day', 'alert', 500000, 70),
 	('points_debt', 'store', 'points', 'day', 'alert', 10000, 80),

@@ -1,5 +1,6 @@
--- Watches each store's daily totals (IC5): the quotas `issued`, `paid_out`, `points_earned`, `points_debt`,
--- `subsidies` and `unverifiable`. Ingest does no work for them. docs/internals/access/quotas.md has the design.
+-- Watches each store's daily totals (IC5): the quotas `issued`, `paid_out`, `cash_refunds`, `points_earned`,
+-- `points_debt`, `subsidies` and `unverifiable`. Ingest does no work for them. docs/internals/access/quotas.md has the
+-- design.
 --
 --   the entries after trib.quota_cursor ──> the days that they have changed ──> how much each total has grown
 --                                                                           ──> trib.quota_day ──> trib.quota_alert()
@@ -8,7 +9,7 @@
 --   B160 What a total has grown by counts exactly once, on a day from the newest business day that the incarnation had
 --        delivered before, up to today. So a host cannot spread one day's trade over past or future days.
 
--- Returns five of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
+-- Returns six of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
 -- The kinds of totals are 2 top_up, 3 sale, 5 refund_top_up, 20 refund_to_card, 21 reversal_refund_to_card and
 -- 22 top_up_without_bonus. The units are 1 money and 3 points.
 CREATE OR REPLACE FUNCTION trib.quota_totals(node integer, day date)
@@ -42,6 +43,11 @@ LANGUAGE sql STABLE AS $$
 	FROM trib.posting p
 	WHERE p.store = node AND p.business_day = day AND p.unit = 1 AND p.party1 <> node
 		AND p.ledger_account = 8 -- 8 promotion_cost; party1 is the bearer
+	UNION ALL
+	SELECT 'cash_refunds', sum(t.amount)
+	FROM trib.day_total t
+	WHERE t.store = node AND t.business_day = day AND t.unit = 1 AND t.tender = 2 -- tender 2 cash
+		AND t.kind = trib.total_kind_no('refund')
 	UNION ALL
 	SELECT 'unverifiable', sum(t.amount)
 	FROM trib.day_total t

@@ -310,7 +310,7 @@ BEGIN
 		RETURN (trib.away_now(node)).points_in_day;
 	WHEN 'receipts' THEN
 		RETURN (trib.away_now(node)).receipts_in_hour;
-	WHEN 'issued', 'unverifiable', 'paid_out', 'points_earned', 'points_debt', 'subsidies' THEN
+	WHEN 'issued', 'unverifiable', 'paid_out', 'cash_refunds', 'points_earned', 'points_debt', 'subsidies' THEN
 		RETURN (
 			SELECT least(coalesce(sum(used), 0), 9e18)
 			FROM trib.quota_day

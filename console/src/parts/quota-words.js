@@ -13,6 +13,7 @@ const IN_FEN = [
   'issued',
   'unverifiable',
   'paid_out',
+  'cash_refunds',
   'gateway_refunds',
   'subsidies',
   'small_changes',

@@ -97,7 +97,8 @@ class Trade(Cards, IncarnationsCase):
         self.call(self.host, "orders/huge/cancel", 200, verb="sale")
         self.heal(self.host)
 
-        self.assertEqual(sorted(self.alerts()), [("points_debt", 50000, 10000), ("points_earned", 600000, 500000)])
+        self.assertEqual(sorted(self.alerts()), [("cash_refunds", 60000000, 500000), ("points_debt", 50000, 10000),
+                                                 ("points_earned", 600000, 500000)])
 
     def test_an_alert_opens_once_a_day_and_an_open_one_records_the_highest_use(self):
         self.chain.set_quota("issued", 100, store=self.code)
@@ -182,6 +183,19 @@ class Trade(Cards, IncarnationsCase):
         self.assertTrue(day["points_earned"] and day["subsidies"] and day["fetched"], day)
         self.assertEqual(self.chain.sql("SELECT kind, evidence FROM book.exception"
                                         f" WHERE store IN ('{self.code}', '{home['store']}')"), [])
+
+    def test_cash_refunds_counts_the_cash_of_refunded_and_cancelled_sales(self):
+        self.chain.set_quota("cash_refunds", 1000, store=self.code)
+        card = self.card(self.host, 5000)
+        self.refund(self.host, self.cash_sale(card, 1000))
+        self.refund(self.host, self.cash_sale(card, 70), to="stored_value")
+        self.refund(self.host, self.sell(self.host, card, 80))
+        self.assertEqual(self.alerts(), [])
+
+        self.cash_sale(card, 1, order_no="undone")
+        self.call(self.host, "orders/undone/cancel", 200, verb="sale")
+
+        self.assertEqual(self.alerts(), [("cash_refunds", 1001, 1000)])
 
     def test_paid_out_counts_cancelled_store_credit(self):
         """After the cancel, a manager's lane can refund the sale in cash, without card or PIN."""
