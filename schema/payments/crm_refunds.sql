@@ -165,17 +165,41 @@ CREATE OR REPLACE FUNCTION crm.payout_obstacle(r crm.refund, p crm.payment) RETU
 	END
 $$;
 
+-- Returns the entry with this txn as a range.
+CREATE OR REPLACE FUNCTION book.range_of_txn(txn text)
+RETURNS crm.range[]
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT array_agg(jsonb_populate_record(NULL::crm.range, jsonb_build_object(
+		'node', store, 'incarnation', incarnation, 'from_seq', seq, 'to_seq', seq
+	)))
+	FROM trib.position_of_txn(txn)
+	WHERE trib.sees_chain()
+$$;
+
+-- Returns the amount to request for a refund, or null if nothing shows that it is due. A payout's is that of its entry
+-- (SP14). Any other refund is the only one of a payment that waits for it.
+CREATE OR REPLACE FUNCTION crm.amount_due(r crm.refund, p crm.payment) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT e.amount
+	FROM book.payouts_to_payers(book.range_of_txn(r.txn)) e
+	WHERE r.kind = 'payout' AND e.receipt IS NOT NULL
+		AND (crm.payout_id(e.key, e.payment), e.payment, e.gateway) = (r.id, r.payment, r.gateway)
+	UNION ALL
+	SELECT p.paid_out
+	WHERE r.kind <> 'payout' AND r.id = p.refund_number AND p.step = 'pay_out'
+$$;
+
 -- Returns what finance may do with a refund. While calls fail, nobody knows whether the gateway has paid. So a decision
 -- then needs 10,000 failures, which take a week, as with a merchant that was closed. It is never possible while a
 -- request is on its way or accepted. An online payment's value has left the card, so it must be paid.
 CREATE OR REPLACE FUNCTION crm.refund_actions(r crm.refund, at timestamptz) RETURNS text[] LANGUAGE sql STABLE AS $$
 	SELECT array_remove(CASE
+		WHEN r.state = 'invalid' AND r.reason = 'not_due' THEN '{decline}'
 		WHEN r.state IN ('held', 'refused') THEN '{release, pay_by_hand, decline}'::text[]
 		WHEN r.state IN ('invalid', 'abnormal') THEN '{pay_by_hand, decline}'
 		WHEN r.failures >= 10000 AND (r.state = 'new' OR r.state = 'requested' AND r.due_at > at)
 			THEN '{pay_by_hand, decline}'
 		ELSE '{}'
-	END, CASE r.kind WHEN 'online' THEN 'decline' END)
+	END, CASE WHEN r.reason IS DISTINCT FROM 'not_due' THEN CASE r.kind WHEN 'online' THEN 'decline' END END)
 $$;
 
 -- Returns whether a refund is on finance's list. 60 failures in a row take an hour. The first condition is an index's.
@@ -305,12 +329,23 @@ BEGIN
 				UPDATE crm.refund SET due_at = free_at WHERE id = r.id;
 				CONTINUE;
 			END IF;
+			r.amount := crm.amount_due(r, p);
+			IF r.amount IS NULL THEN
+				UPDATE crm.refund
+				SET state = 'invalid', reason = 'not_due', step = NULL, due_at = NULL
+				WHERE id = r.id;
+				CONTINUE;
+			END IF;
 			r.state := 'requested';
 			UPDATE crm.refund
-			SET state = r.state, step = 'query', requested_at = at, refusal = NULL
+			SET state = r.state, amount = r.amount, step = 'query', requested_at = at, refusal = NULL
 			WHERE id = r.id;
 		END IF;
-		RETURN NEXT to_jsonb(r) || jsonb_build_object('merchant', p.merchant, 'total', p.amount);
+		RETURN NEXT to_jsonb(r) || jsonb_build_object(
+			'merchant', p.merchant, 'total', p.amount,
+			'former_number',
+			CASE r.attempt WHEN 1 THEN NULL WHEN 2 THEN r.id ELSE r.id || 'N' || r.attempt - 1 END
+		);
 	END LOOP;
 END
 $$;

@@ -90,6 +90,43 @@ static void on_answer(void *ctx, const struct http_result *r)
 	end_step(j, result.outcome, result.text);
 }
 
+static void send_call(struct job *j)
+{
+	struct gateway_order order = order_of(j);
+
+	gateway_client_call(j->d, j->gateway, call_of(j), &order, on_answer, j);
+}
+
+static struct gateway_order former_order_of(const struct job *j)
+{
+	struct gateway_order order = order_of(j);
+
+	order.refund_number = json_text(j->row, "former_number");
+	return order;
+}
+
+static void on_former_answer(void *ctx, const struct http_result *r)
+{
+	struct job *j = ctx;
+	struct gateway_order order = former_order_of(j);
+	struct gateway_result result =
+		gateway_client_read(j->gateway, GATEWAY_QUERY_REFUND, &order, r);
+
+	if (result.outcome == GATEWAY_REFUSED && !j->d->workers.is_stopped)
+		send_call(j);
+	else
+		end_step(j, GATEWAY_FAILED,
+			 result.outcome == GATEWAY_FAILED ? result.text : "former_not_closed");
+}
+
+/* SP14 A new number would pay again. So the gateway, and not the row, must show that the one before is closed. */
+static void query_former(struct job *j)
+{
+	struct gateway_order order = former_order_of(j);
+
+	gateway_client_call(j->d, j->gateway, GATEWAY_QUERY_REFUND, &order, on_former_answer, j);
+}
+
 /* No gateway knows what finance has decided. The user's note may name the customer, so it stays out of the file. */
 static void note_end(struct job *j)
 {
@@ -102,8 +139,6 @@ static void note_end(struct job *j)
 
 static void begin_step(struct job *j)
 {
-	struct gateway_order order = order_of(j);
-
 	(void)crm_now(j->began_at);
 	j->gateway = gateway_client_of(j->d, json_text(j->row, "gateway"),
 				       json_string_value(json_object_get(j->row, "merchant")));
@@ -111,8 +146,10 @@ static void begin_step(struct job *j)
 		note_end(j);
 	else if (j->gateway == NULL)
 		end_step(j, GATEWAY_FAILED, "no_keys");
+	else if (call_of(j) == GATEWAY_REFUND && json_text_or_null(j->row, "former_number") != NULL)
+		query_former(j);
 	else
-		gateway_client_call(j->d, j->gateway, call_of(j), &order, on_answer, j);
+		send_call(j);
 }
 
 /* The statement returns no more rows than there are free jobs. */
