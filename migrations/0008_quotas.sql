@@ -48,6 +48,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('small_changes', 'user', 'fen', 'day', 'refused', 1000000, 200),
 	('revived', 'user', 'fen', 'day', 'refused', 200000, 203), -- expired principal
 	('cancelled_packages', 'user', 'fen', 'day', 'refused', 1000000, 204), -- at HQ, without approval
+	('paid_by_hand', 'user', 'fen', 'day', 'refused', 500000, 205), -- refunds that are marked so without approval
 	('awards', 'user', 'fen', 'day', 'refused', 400000, 206), -- tiers given by hand, and extensions
 	('coupons', 'user', 'count', 'day', 'refused', 200, 207),
 	('member_records', 'user', 'count', 'day', 'refused', 50, 210),

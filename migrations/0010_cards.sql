@@ -39,6 +39,26 @@ CREATE INDEX ON trib.card_decision (account);
 CREATE INDEX ON trib.card_decision (request, store) WHERE request IS NOT NULL;
 CREATE INDEX ON trib.card_decision (store, at) WHERE store IS NOT NULL;
 
+-- What finance pays by hand for HQ's entries. trib.note_hq_payout() derives all but the last three columns from these.
+-- It is not in the schema `crm`, so that trib-crm cannot make finance pay (CR1).
+CREATE TABLE trib.hq_payout (
+	id text PRIMARY KEY,           -- "RF…", from the decision of its first entry
+	kind text NOT NULL CHECK (kind IN ('closing', 'claim', 'package')),
+	request text,                  -- of its entries' decisions; null for a package
+	account uuid NOT NULL,
+	tender text NOT NULL,
+	amount bigint NOT NULL CHECK (amount > 0),
+	payment_ref text,              -- of the payment that a claim returns
+	seq bigint NOT NULL,           -- of its first entry
+	order_nos text[] NOT NULL,     -- of all its entries
+	created_at timestamptz NOT NULL,
+	epoch integer,                 -- in which it is known to be unpaid; in any other one it is held (SP11)
+	decided_by text,               -- the user who has marked it as paid
+	note text                      -- their reason
+);
+CREATE UNIQUE INDEX ON trib.hq_payout (account, request) WHERE decided_by IS NULL;
+CREATE INDEX ON trib.hq_payout (created_at, id);
+
 -- Each merge, in the order in which it was booked. Neither account had been merged into another one then.
 CREATE TABLE trib.account_merge (
 	gone uuid PRIMARY KEY,

@@ -94,6 +94,7 @@ CREATE TABLE crm.refund (
 );
 CREATE INDEX ON crm.refund (payment);
 CREATE INDEX ON crm.refund (created_at, id);
+CREATE INDEX ON crm.refund (decided_by) WHERE decided_by IS NOT NULL;
 CREATE INDEX ON crm.refund (gateway, due_at) WHERE due_at IS NOT NULL;
 CREATE INDEX ON crm.refund (created_at) WHERE state NOT IN ('refunded', 'paid_by_hand', 'declined');
 

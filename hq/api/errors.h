@@ -484,6 +484,15 @@ struct http_request;
 	X(HQ_ERROR_NOTHING_TO_EXPLAIN, 409, "nothing_to_explain", \
 	  "没有这一项，或此项没有需要说明的差异。", \
 	  "There is no such item, or nothing open in it that could be explained.") \
+	X(HQ_ERROR_OWN_REFUND_ITEM, 403, "own_refund_item", \
+	  "这笔退款是您登记线下退款或驳回的，请由另一位用户说明这项差异。", \
+	  "You have marked this refund as paid by hand, or declined it. Another user must explain its item.") \
+	X(HQ_ERROR_NO_SUCH_REFUND, 409, "no_such_refund", \
+	  "没有这笔退款。", \
+	  "There is no such refund.") \
+	X(HQ_ERROR_REFUND_NOT_WAITING, 409, "refund_not_waiting", \
+	  "这笔退款已处理、正在提交，或不能这样处理。请刷新列表，暂勿另行付款。", \
+	  "This refund has ended, is under way, or does not allow that. Read the list again, and do not pay it now.") \
 	X(HQ_ERROR_QUARTER_AHEAD, 409, "quarter_ahead", \
 	  "该季度尚未开始。", \
 	  "That quarter has not begun.") \

@@ -1288,6 +1288,9 @@ BEGIN
 		IF i.savings IS NOT NULL THEN
 			PERFORM trib.note_savings(i.savings);
 		END IF;
+		IF i.what IN ('pay_out', 'cancel_package', 'refund') THEN
+			PERFORM trib.note_hq_payout(i);
+		END IF;
 		CASE i.what
 		WHEN 'done' THEN
 			DELETE FROM trib.card_due WHERE id = i.no RETURNING * INTO due;

@@ -82,6 +82,7 @@ BEGIN
 			JOIN crm.refund r ON r.payment = p.number
 			WHERE p.account = ANY (kin) AND r.state NOT IN ('refunded', 'paid_by_hand', 'declined')
 		)
+		OR EXISTS (SELECT FROM trib.hq_payout WHERE account = ANY (kin) AND decided_by IS NULL)
 		OR EXISTS (SELECT FROM crm.ticket WHERE account = ANY (kin) AND state = 'open')
 		OR EXISTS (
 			SELECT FROM trib.proposal p, unnest(kin) k

@@ -95,6 +95,13 @@ BEGIN
 	UPDATE trib.chain SET hq_epoch = epoch, roster_version = (epoch - 1)::bigint << 32;
 	codes := trib.skip_numbers(epoch - was);
 
+	-- SP10 A gateway may have paid these since the backup, so finance decides only after a new query. That must not
+	-- count a held one against the quota again.
+	UPDATE crm.refund
+	SET state = 'new', step = 'query', due_at = created_at,
+		hold = CASE hold WHEN 'quota' THEN 'over_quota' ELSE hold END
+	WHERE state IN ('held', 'refused');
+
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'books_restored', 0,
 		jsonb_build_object(
@@ -154,7 +161,7 @@ $$;
 -- know more than the relay. `restores` is 1 unless earlier restores have begun epochs that this backup lacks. Opens the
 -- exception `machine_restored`.
 CREATE OR REPLACE FUNCTION trib.restore_machine(
-	saved_at timestamptz, restores integer, certificates bytea[], spooled jsonb
+	saved_at timestamptz, restores integer, certificates bytea[], spooled jsonb DEFAULT '[]'
 )
 RETURNS void
 LANGUAGE sql AS $$
@@ -169,6 +176,12 @@ LANGUAGE sql AS $$
 	);
 
 	SELECT trib.fence_lost_hosts();
+
+	-- SP13 Finance's decisions since the backup may be lost. A query still finds what a gateway has paid.
+	UPDATE trib.chain SET machine_restored_at = now();
+	UPDATE crm.refund
+	SET hold = 'machine_restored', refusal = NULL, step = replace(step, 'request', 'query')
+	WHERE state IN ('new', 'held', 'requested', 'refused');
 
 	SELECT trib.save_recovery(hq_epoch + restores, true, 0, unreported, pruned_seqs) FROM trib.chain;
 

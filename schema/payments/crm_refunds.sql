@@ -7,7 +7,8 @@
 --             held │    refused         │
 --                  └─ closed by the gateway: the next number
 --
--- Finance ends one that is invalid, held, refused or abnormal: it becomes `paid_by_hand` or `declined`.
+-- Finance ends one that is invalid, held, refused or abnormal: it becomes `paid_by_hand` or `declined`. See
+-- refunds.sql.
 --
 -- Invariants
 --   SP7  A payout's payment must be the one that its booked receipt has used. A refund's number comes from the payout's
@@ -15,6 +16,10 @@
 --   SP8  Beyond the quota `gateway_refunds`, and for late entries, a refund waits for finance.
 --   SP10 A refund is requested, held or refused only after a query has not found its number. A request is committed
 --        before it is sent. So neither trib-crm nor finance pays what the gateway has paid, even after a restore.
+--   SP13 After HQ's machine was lost, a payout or void of an older payment waits for finance. Its store may have
+--        refunded the same before, under a txn and so a number that is lost.
+--   SP14 A payout is requested only with the payment and the amount of its booked entry, and under a later number only
+--        if the gateway has closed the one before.
 
 -- Returns the txn of the sale or top-up that has taken the money which a payout returns. It is null unless that entry
 -- names the payment. The kinds are 35 top_up, 36 sale, 37 refund and 38 refund_top_up. The last may pay back store
@@ -94,14 +99,43 @@ BEGIN
 END
 $$;
 
+-- Returns the id of the refund of a row of book.payouts_to_payers().
+CREATE OR REPLACE FUNCTION crm.payout_id(key text, payment text) RETURNS text LANGUAGE sql STABLE
+	RETURN 'RF' || upper(left(encode(sha256(convert_to(key || ' ' || payment, 'UTF8')), 'hex'), 24));
+
+-- Returns whether a payment is older than the last restore of HQ's machine (SP13). A restore may have lost the
+-- payment's row too, so the time of its receipt counts as well. `receipt` may be null.
+CREATE OR REPLACE FUNCTION book.precedes_machine_restore(its_number text, receipt text)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+DECLARE
+	restored_at timestamptz := (SELECT machine_restored_at FROM trib.chain WHERE trib.sees_chain());
+BEGIN
+	RETURN restored_at IS NOT NULL AND (
+		EXISTS (SELECT FROM crm.payment WHERE number = its_number AND created_at < restored_at)
+		OR EXISTS (
+			SELECT
+			FROM trib.position_of_txn(receipt) p
+			CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e
+			WHERE e.at < restored_at
+		)
+	);
+END
+$$;
+
 -- Creates the refunds of the payouts in these ranges. A repeat changes nothing. Two users have approved HQ's own
--- payouts, so nothing holds those.
+-- payouts, so no quota holds those.
 CREATE OR REPLACE FUNCTION crm.follow_payouts(ranges crm.range[], at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO crm.refund (id, kind, payment, gateway, amount, store, txn, receipt, hold, created_at, step, due_at)
-	SELECT 'RF' || upper(left(encode(sha256(convert_to(key || ' ' || payment, 'UTF8')), 'hex'), 24)),
-		'payout', payment, gateway, amount, store, txn, receipt,
-		CASE WHEN store IS NULL THEN NULL WHEN is_late THEN 'late_entry' ELSE 'quota' END, at, 'check', at
+	SELECT crm.payout_id(key, payment), 'payout', payment, gateway, amount, store, txn, receipt,
+		CASE
+			WHEN book.precedes_machine_restore(payment, receipt) THEN 'machine_restored'
+			WHEN store IS NULL THEN NULL
+			WHEN is_late THEN 'late_entry'
+			ELSE 'quota'
+		END,
+		at, 'check', at
 	FROM book.payouts_to_payers(ranges)
 	ON CONFLICT (id) DO NOTHING;
 END
@@ -115,7 +149,12 @@ LANGUAGE sql AS $$
 	INSERT INTO crm.refund AS r (id, kind, payment, gateway, amount, store, hold, created_at, step, due_at)
 	VALUES (
 		p.refund_number, its_kind, p.number, p.gateway, p.paid_out, its_store,
-		CASE WHEN its_store IS NOT NULL THEN 'quota' END, at, 'query', at
+		CASE
+			WHEN its_store IS NULL THEN NULL
+			WHEN book.precedes_machine_restore(p.number, NULL) THEN 'machine_restored'
+			ELSE 'quota'
+		END,
+		at, 'query', at
 	)
 	ON CONFLICT (id) DO UPDATE
 	SET step = 'end', due_at = at
@@ -362,27 +401,5 @@ BEGIN
 	SET state = excluded.state, decided_by = excluded.decided_by, step = 'end', due_at = at, failures = 0
 	WHERE r.state NOT IN ('refunded', 'paid_by_hand', 'declined');
 	RETURN FOUND;
-END
-$$;
-
--- Carries out one of crm.refund_actions() for all these refunds, or for none. Returns null, or the name of the API's
--- error. Locks the refunds.
-CREATE OR REPLACE FUNCTION crm.decide_refunds(ids text[], action text, who text, why text, at timestamptz)
-RETURNS text
-LANGUAGE plpgsql AS $$
-BEGIN
-	PERFORM FROM crm.refund WHERE id = ANY (ids) ORDER BY id FOR UPDATE;
-	IF EXISTS (SELECT unnest(ids) EXCEPT SELECT id FROM crm.refund WHERE id = ANY (ids)) THEN
-		RETURN 'no_such_refund';
-	ELSIF EXISTS (SELECT FROM crm.refund r WHERE id = ANY (ids) AND action <> ALL (crm.refund_actions(r, at))) THEN
-		RETURN 'refund_not_waiting';
-	END IF;
-
-	UPDATE crm.refund
-	SET state = CASE action WHEN 'release' THEN 'new' WHEN 'decline' THEN 'declined' ELSE 'paid_by_hand' END,
-		step = CASE action WHEN 'release' THEN 'query' ELSE 'end' END,
-		due_at = at, hold = NULL, refusal = NULL, reason = NULL, failures = 0, decided_by = who, note = why
-	WHERE id = ANY (ids);
-	RETURN NULL;
 END
 $$;

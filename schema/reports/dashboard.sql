@@ -302,12 +302,12 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	SELECT waits_since FROM crm.ticket WHERE state = 'open' AND waits_since < now() - interval '48 hours'
 $$;
 
--- Returns when each gateway refund that needs finance was made. See trib.late_tickets() for the role.
+-- Returns when each refund that needs finance was made. See trib.late_tickets() for the role.
 CREATE OR REPLACE FUNCTION trib.waiting_refunds()
 RETURNS SETOF timestamptz
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-	RETURN QUERY SELECT created_at FROM crm.refund WHERE crm.needs_finance(state, failures);
+	RETURN QUERY SELECT created_at FROM trib.refund WHERE is_waiting;
 END
 $$;
 

@@ -797,6 +797,7 @@ components:
         count: {type: integer, description: 'Of coupons, or of their codes.'}
         rule_name: {$ref: '#/components/schemas/Text', description: "Of those coupons, or of a campaign's."}
         first: {type: integer, description: The serial number of the first code.}
+        ids: {type: array, items: {type: string}, description: Of the refunds that are to be decided.}
         ring: {type: integer}
         version: {type: string, description: That the ring's hosts are to install.}
         hosts:

@@ -354,10 +354,12 @@ paths:
       operationId: explainBillItem
       tags: [Finance]
       summary: Say why an item is as it is
+      description: >-
+        403 `own_refund_item`: under dual approval, the user who has marked a refund as paid by hand, or declined it,
+        cannot explain its item.
       x-title: [说明账单差异, Explain a bill’s difference]
       x-rights: [books, propose]
-      x-statement: explain_bill_item
-      x-connection: finance
+      x-handler: call_explain_bill_item
       parameters:
         - {name: item, in: path, required: true, schema: {type: string, maxLength: 64}}
         - {$ref: '#/components/parameters/key'}

@@ -1,4 +1,4 @@
-# Refunds to payers, and HQ's refund of a sale.
+# The list of what HQ owes to customers, and HQ's refund of a sale.
 paths:
   /v1/transactions/{txn}/refund:
     get:
@@ -152,13 +152,13 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
-  /v1/crm/refunds:
+  /v1/refunds:
     get:
-      operationId: listGatewayRefunds
+      operationId: listRefunds
       tags: [Finance]
-      summary: List the refunds that gateways pay, the newest first
+      summary: List the refunds that gateways or finance pay to customers, the newest first
       x-rights: [books]
-      x-crm-statement: list_refunds
+      x-statement: list_refunds
       parameters:
         - {name: only, in: query, description: Only those that need finance., schema: {type: string, enum: [waiting]}}
         - name: store
@@ -188,7 +188,7 @@ paths:
                 type: object
                 required: [items, next]
                 properties:
-                  items: {type: array, items: {$ref: '#/components/schemas/GatewayRefund'}}
+                  items: {type: array, items: {$ref: '#/components/schemas/ListedRefund'}}
                   next: {type: [string, 'null']}
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
@@ -200,7 +200,7 @@ paths:
       summary: Show a counter the receipt and the refunds of a store payment
       description: >-
         Of another store's payment, a counter gets only the refunds that its own store has made. A user gets nothing,
-        and calls `listGatewayRefunds` instead.
+        and calls `listRefunds` instead.
       x-rights: [stores]
       x-flags: [regional]
       x-counter: any
@@ -221,7 +221,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      description: The members are those of `GatewayRefund`.
+                      description: The members are those of `ListedRefund`; `gateway` is its `tender`.
                       required: [txn, gateway, amount, state, reason]
                       properties:
                         txn: {type: [string, 'null']}
@@ -232,15 +232,19 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
-  /v1/crm/refunds/decide:
+  /v1/refunds/decide:
     post:
-      operationId: decideGatewayRefunds
+      operationId: decideRefunds
       tags: [Finance]
       summary: 'Release refunds, mark them as paid by hand, or decline them: all, or none'
-      description: "409 `refund_not_waiting`: the action is not among a refund's `actions`. 404 `no_such_refund`."
-      x-title: [处理原路退款, Decide about refunds to payers]
+      description: >-
+        Under dual approval, `pay_by_hand` counts against the user's quota `paid_by_hand`. Beyond it the call makes a
+        proposal, and the user repeats the call after the approval. So does a user who has explained the refund's item
+        on a bill, also for `decline`. 409 `refund_not_waiting`: the action is not among a refund's `actions`. 409
+        `no_such_refund`. 503 `crm_unavailable`: a gateway's refund needs trib-crm to run.
+      x-title: [处理顾客退款, Decide about refunds]
       x-rights: [books, propose]
-      x-crm-statement: decide_refunds
+      x-handler: call_decide_refunds
       requestBody:
         required: true
         content:
@@ -257,6 +261,9 @@ paths:
         '200':
           description: Done.
           content: {application/json: {schema: {type: object, required: [count], properties: {count: {type: integer}}}}}
+        '202':
+          description: The proposal. Nothing is decided yet, so do not pay.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Proposal'}}}
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
@@ -291,27 +298,31 @@ components:
         points_waived: {type: integer, description: 'Points that the sale has earned, and that HQ cannot take back.'}
         saved: {type: integer, description: 'The savings of a membership, in fen. Absent: none.'}
 
-    GatewayRefund:
+    ListedRefund:
       type: object
-      required: [id, at, kind, store, gateway, amount, state, reason, payment_ref, number, txn, decided_by, note,
-        actions]
+      required: [id, at, kind, store, account, tender, amount, state, reason, payment_ref, number, txn, decided_by,
+        note, actions]
       properties:
         id: {type: string}
         at: {type: string, format: date-time}
-        kind: {type: string, enum: [payout, void, check, online]}
+        kind:
+          type: string
+          enum: [payout, void, check, online, closing, claim, package]
+          description: Finance pays the last three by hand, and a gateway the others.
         store: {type: [string, 'null'], description: 'That has refunded or voided; null: HQ.'}
-        gateway: {type: string, enum: [wechat, alipay]}
+        account: {type: [string, 'null'], description: Of the member whom finance pays.}
+        tender: {type: string}
         amount: {type: integer, description: In fen.}
         state:
           type: string
-          enum: [new, invalid, held, requested, refused, accepted, abnormal, refunded, paid_by_hand, declined]
+          enum: [owed, new, invalid, held, requested, refused, accepted, abnormal, refunded, paid_by_hand, declined]
         reason:
           type: [string, 'null']
           description: "Why it has not ended: a code of the kind `refund_reason` in `api/words.json`, or the gateway's."
-        payment_ref: {type: string, description: The payment's number at the gateway.}
+        payment_ref: {type: [string, 'null'], description: The payment's number at its channel.}
         number:
           type: string
-          description: The refund's number at the gateway. It changes if the gateway closes the refund.
+          description: The refund's number at its channel. It changes if the gateway closes the refund.
         txn: {type: [string, 'null'], description: Of the payout.}
         decided_by: {type: [string, 'null']}
         note: {type: [string, 'null'], description: That user's reason.}
@@ -319,3 +330,19 @@ components:
           type: array
           items: {type: string, enum: [release, pay_by_hand, decline]}
           description: What finance may do now.
+        bill_refunds:
+          type: array
+          description: "Only while a gateway's refund needs finance: the refunds of its payment that the bills have."
+          items:
+            type: object
+            required: [at, amount, is_listed]
+            properties:
+              at: {type: string, format: date-time}
+              amount: {type: integer, description: In fen.}
+              is_listed:
+                type: boolean
+                description: 'False: a restore has lost it, or it was made on the merchant platform.'
+        bills_until:
+          type: [string, 'null']
+          format: date
+          description: With `bill_refunds`, the day of the merchant's newest bill.

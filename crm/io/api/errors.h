@@ -50,12 +50,6 @@
 	  "This is no payment code of WeChat Pay or Alipay. Enter the digits below the barcode.") \
 	X("no_merchant_for_code", 409, "该商户没有这种付款码对应的密钥。请换用另一种付款码，或先完成商户设置。", \
 	  "This merchant has no keys for that code's wallet. Use the other wallet, or set the merchant up first.") \
-	X("no_such_refund", 404, \
-	  "没有这笔退款。", \
-	  "There is no such refund.") \
-	X("refund_not_waiting", 409, \
-	  "这笔退款已处理、正在提交，或不能这样处理。请刷新列表，暂勿另行付款。", \
-	  "This refund has ended, is under way, or does not allow that. Read the list again, and do not pay it now.") \
 	X("payment_too_old", 409, \
 	  "支付已超过 360 天，无法原路退回。可改由总部支付：退次卡、退卡销户，或使用 tribctl store refund。", \
 	  "The gateways do not refund a payment that is more than 360 days old. HQ can pay instead: cancel the " \

@@ -1,4 +1,4 @@
-/* `tribctl refund`: the refunds that gateways pay, and finance's decisions about those that wait. */
+/* `tribctl refund`: what HQ owes to customers, and finance's decisions about those that wait. */
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -6,7 +6,7 @@
 
 static int refund_list(struct ctl *ctl, const struct args *args)
 {
-	char path[PATH_BYTES] = "/v1/crm/refunds?limit=1000";
+	char path[PATH_BYTES] = "/v1/refunds?limit=1000";
 	json_t *items = json_array();
 	int r;
 
@@ -25,7 +25,7 @@ static int refund_list(struct ctl *ctl, const struct args *args)
 
 static int decide(struct ctl *ctl, const struct args *args, const char *action)
 {
-	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/refunds/decide",
+	return answer_print(ctl, TARGET_HQ, "POST", "/v1/refunds/decide",
 			    json_pack("{s:[s], s:s, s:s}", "ids", args->positions[0], "action",
 				      action, "reason", args_value(args, "reason")));
 }
@@ -52,8 +52,8 @@ const struct command refund_commands[] = {
 		       { "store", "CODE", false, "only of this store", "只列出该门店的" },
 		       { "number", "NUMBER", false, "only of this payment, refund or receipt",
 			 "按商户单号、退款单号或小票号查找" } },
-	  .en = "List the refunds to payers, the newest first",
-	  .zh = "列出原路退款，最新的在前" },
+	  .en = "List the refunds to customers, the newest first",
+	  .zh = "列出顾客退款，最新的在前" },
 	{ .verb = { "release", refund_release },
 	  .positions = { { "ID", true } },
 	  .options = { REASON },

@@ -8,7 +8,7 @@
  * does no harm. One call matches all bills of a file, in one transaction. */
 #include <string.h>
 
-#include "hq/api/routes.h"
+#include "hq/api/gate.h"
 #include "hq/api/finance/bills.sql.h"
 
 #define NAME_MAX_BYTES 64
@@ -115,4 +115,10 @@ void call_match_fetched_bill(struct call *c)
 void call_match_bill(struct call *c)
 {
 	call_query_row(c, via_finance_long, STATEMENT(end_bills), on_matched);
+}
+
+void call_explain_bill_item(struct call *c)
+{
+	call_set(c, "needs_second_user", json_boolean(api_needs_approval(c->req)));
+	call_query_row(c, via_finance, STATEMENT(explain_bill_item), call_reply_row);
 }

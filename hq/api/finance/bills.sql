@@ -198,19 +198,20 @@ WHERE f.n > @cursor::int8
 ORDER BY f.n
 LIMIT @limit::int4;
 
--- name: explain_bill_item(item, reason, caller)
+-- name: explain_bill_item(item, reason, caller, needs_second_user)
 -- Records why an item differs. Returns the answer, or an error's name.
 WITH f AS (
-	SELECT f.*
+	SELECT f.*, @needs_second_user::bool AND trib.is_own_refund_item(f.item, @caller::text) AS is_own
 	FROM trib.day_of_item(@item) d, trib.bill_findings(d, d + 1) f
 	WHERE d IS NOT NULL AND f.item = @item
 ), x AS (
 	INSERT INTO trib.bill_explanation (item, result, text, given_by, last_payment)
 	SELECT item, result, @reason, @caller, (SELECT max(id) FROM trib.payment)
 	FROM f
+	WHERE NOT is_own
 )
 SELECT json_build_object({ITEM_FIELDS}, 'reason', @reason::text, 'by', @caller::text),
-	CASE WHEN f.item IS NULL THEN 'nothing_to_explain' END AS error,
+	CASE WHEN f.item IS NULL THEN 'nothing_to_explain' WHEN f.is_own THEN 'own_refund_item' END AS error,
 	durably
 FROM {DURABLY} AS durably
 LEFT JOIN f ON true;

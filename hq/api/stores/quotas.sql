@@ -71,8 +71,8 @@ SELECT json_build_object(
 				'unit', q.unit, 'period', q.period,
 				-- HQ refuses to count such a change, and makes a proposal of it.
 				'beyond', CASE
-					WHEN q.quota IN ('small_changes', 'cancelled_packages') AND q.scope = 'user'
-						THEN 'approval'
+					WHEN q.quota IN ('small_changes', 'cancelled_packages', 'paid_by_hand')
+						AND q.scope = 'user' THEN 'approval'
 					ELSE q.beyond
 				END,
 				'set_for', CASE s.set_for

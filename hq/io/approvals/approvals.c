@@ -203,6 +203,15 @@ const struct proposal_kind card_number_proposals = {
 	.carry_out = permits_grant,
 };
 
+/* ---- refunds ---- */
+
+const struct proposal_kind refund_decision_proposals = {
+	.name = "refund_decision",
+	.rights = RIGHT_BOOKS,
+	.actions = (const char *const[]){ "pay_by_hand", "decline", NULL },
+	.carry_out = permits_grant,
+};
+
 /* ---- coupons ---- */
 
 const struct proposal_kind coupon_proposals = {

@@ -35,6 +35,10 @@ extern const struct proposal_kind coupon_proposals, coupon_code_proposals;
 /* Permits one export of all card numbers. The subject is "all", and there are no terms. */
 extern const struct proposal_kind card_number_proposals;
 
+/* Permits a decision about refunds that one user may not make alone (SP12). The subject is the first refund's id.
+ * Terms: the `ids`, and their `amount`. */
+extern const struct proposal_kind refund_decision_proposals;
+
 /* IC12 These grant a permit to admit a host or a relay. The subject is a store's code, or a region's number. Terms of
  * "enroll_store" and "enroll_relay": the request's fields. Of "replace_host": the `incarnation` that ends. Of
  * "accept_host": that too, and the next host's name and `sign_key`. "enroll_crm" has the subject "crm", and no terms.

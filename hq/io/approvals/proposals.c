@@ -28,14 +28,22 @@
 #define POLL_S 60.0 /* to find rows that HQ has not written */
 
 static const struct proposal_kind *const kinds[] = {
-	&exception_proposals, &merge_proposals,       &rules_proposals,     &quota_proposals,
-	&release_proposals,   &balance_proposals,     &import_proposals,    &way_back_proposals,
-	&link_proposals,      &pin_proposals,         &period_proposals,    &host_proposals,
-	&relay_proposals,     &user_proposals,        &unblock_proposals,   &replace_proposals,
-	&staff_proposals,     &package_proposals,     &coupon_proposals,    &coupon_code_proposals,
-	&campaign_proposals,  &upgrade_proposals,     &ring_proposals,      &integration_proposals,
-	&closing_proposals,   &refund_proposals,      &recipient_proposals, &settings_proposals,
-	&transfer_proposals,  &card_number_proposals, &retention_proposals,
+	&exception_proposals, &merge_proposals,
+	&rules_proposals,     &quota_proposals,
+	&release_proposals,   &balance_proposals,
+	&import_proposals,    &way_back_proposals,
+	&link_proposals,      &pin_proposals,
+	&period_proposals,    &host_proposals,
+	&relay_proposals,     &user_proposals,
+	&unblock_proposals,   &replace_proposals,
+	&staff_proposals,     &package_proposals,
+	&coupon_proposals,    &coupon_code_proposals,
+	&campaign_proposals,  &upgrade_proposals,
+	&ring_proposals,      &integration_proposals,
+	&closing_proposals,   &refund_proposals,
+	&recipient_proposals, &settings_proposals,
+	&transfer_proposals,  &card_number_proposals,
+	&retention_proposals, &refund_decision_proposals,
 };
 
 struct waiter {

@@ -184,8 +184,9 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 		sqljson_set(item, json_pack("{s:s}", "what", "adjust"));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
 		sqljson_set(item,
-			    json_pack("{s:s}", "what",
-				      e->decision->request != NULL ? "pay_out" : "cancel_package"));
+			    json_pack("{s:s, s:I}", "what",
+				      e->decision->request != NULL ? "pay_out" : "cancel_package",
+				      "seq", (json_int_t)e->seq));
 	if (refund_new_lot(e) != NULL)
 		sqljson_set(item, json_pack("{s:I}", "lot", (json_int_t)refund_new_lot(e)->lot));
 	if (entry_by_balance(e) > 0)

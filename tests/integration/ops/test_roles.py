@@ -639,14 +639,14 @@ def _(_case):
     return ["GET crm/survey-scores"]
 
 
-@action("List refunds to payers", "查看原路退款")
+@action("List refunds to customers", "查看顾客退款")
 def _(_case):
-    return ["GET crm/refunds"]
+    return ["GET refunds"]
 
 
-@action("Decide about a refund to a payer", "处理原路退款")
+@action("Decide about a refund to a customer", "处理顾客退款")
 def _(_case):
-    return [("POST crm/refunds/decide", {"ids": ["RF0"], "action": "release", "reason": "a test"}, "no_such_refund")]
+    return [("POST refunds/decide", {"ids": ["RF0"], "action": "release", "reason": "a test"}, "no_such_refund")]
 
 
 @action("List online payments", "查看在线支付")

@@ -347,9 +347,11 @@ def restore(case):
 
     dump, epoch = case.chain.dump(), case.chain.state_of_books()[1]
     kept = [a for a in ACTIONS if a.run.__name__ in ("top_up", "buy_package", "buy_membership", "start_payment")]
-    kept += [a for a in ACTIONS if a.run in (pause, transfer_package, transfer_period)]
+    kept += [a for a in ACTIONS
+             if a.run in (pause, transfer_package, transfer_period, refund_package_at_hq, close_account)]
     case.each(lambda s: s.act(s.members, kept))
     case.rest()
+    case.pay_debts()
     case.chain.kill(case.chain.crm())
     case.chain.restore(dump)
     case.chain.wait_books(epoch=epoch)

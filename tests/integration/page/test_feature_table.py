@@ -20,7 +20,7 @@ from message_case import as_uuid
 from table_chain import TableCase
 from table_events import COLUMNS, SCHEDULE, close_account, has_value
 from table_features import finish_payment, follow_morning, join
-from table_model import DAY, FEATURES, Mismatch, expect
+from table_model import DAY, FEATURES, HQ, Mismatch, expect
 from table_money import check_payouts
 from table_seed import ACTIONS, Seed
 from table_views import (ALL_VIEWS, BOOK_VIEWS, STEP_VIEWS, EVENTS_AFTER_ERASURE, check_access, check_erased, compare,
@@ -94,15 +94,18 @@ def close_accounts(s):
 class RandomMembers(TableCase):
     def test_all_views_agree_with_the_table(self):
         self.seeds, self.differences, self.failures = [Seed(self, number) for number in SEEDS], {}, []
+        self.paid_by_hand = {}  # the bank's statement: {a refund's id: fen}
         self.pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(4))
         reader = self.hq("crm/readers", name="table")["token"]
 
         for week in range(WEEKS):
+            self.pay_debts()
             self.live_week(week)
         self.check_offers()
         self.advance(cancel_renewals, ALL_VIEWS)
         self.advance(close_accounts)
 
+        self.pay_debts()
         self.check_money()
         self.check_erasures(reader)
         self.report()
@@ -195,9 +198,26 @@ class RandomMembers(TableCase):
             is_last_try = True
             all_agree()
 
+    def debts(self):
+        """The rows that wait for finance to pay them."""
+        return [row for row in self.hq("refunds?only=waiting&limit=1000")["items"] if row["account"]]
+
+    def is_unpaid(self, row):
+        """Finance looks at its bank statement only if the list asks for that."""
+        return row["state"] == "owed" or row["id"] not in self.paid_by_hand
+
+    def pay_debts(self):
+        for row in self.debts():
+            self.hq("refunds/decide", ids=[row["id"]], action="pay_by_hand", reason="a test")
+            if self.is_unpaid(row):
+                self.paid_by_hand[row["id"]] = self.paid_by_hand.get(row["id"], 0) + row["amount"]
+
     def check_money(self):
         """The figures are sums over all seeds, so they say nothing once a seed has failed."""
-        differences = money_differences(self, self.seeds)
+        due = -sum(s.books.figures[HQ, "cash"] for s in self.seeds)
+        listed = sum(row["amount"] for row in self.debts() if self.is_unpaid(row))
+        excess = sum(self.paid_by_hand.values()) + listed - due
+        differences = money_differences(self, self.seeds) | ({"paid or listed by finance": excess} if excess else {})
         if differences != self.differences and not any(s.failure for s in self.seeds):
             self.add_failure(f"after step {self.step}, the books exceed the model by {differences}",
                              self.seeds[0].history if len(SEEDS) == 1 else [])

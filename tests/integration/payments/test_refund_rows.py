@@ -1,9 +1,12 @@
-"""Each guard of a gateway refund (schema/payments/crm_refunds.sql) has a case on both of its sides. The tests call the
-functions with made-up rows. test_refunds.py has the cases of crm.payout_obstacle(), and those with real daemons."""
+"""Each guard of a refund (schema/payments/crm_refunds.sql and refunds.sql) has a case on both of its sides. The tests
+call the functions with made-up rows. test_refunds.py has the cases of crm.payout_obstacle(), and those with real
+daemons."""
+
+import json
 
 import pytest
 
-from rows_case import A, B, HQ, NOON, RowsCase, at, entry_range, record
+from rows_case import A, ACCOUNT, B, HQ, NOON, RowsCase, at, entry_range, record
 
 NUMBER = "SP0000001" + "A" * 20
 REFUND = dict(id="RF1", kind="payout", payment=NUMBER, gateway="wechat", amount=400, store="A", receipt="A-1-1",
@@ -15,6 +18,35 @@ ENDED = ("refunded", "paid_by_hand", "declined")
 
 @pytest.mark.slow
 class ToPayers(RowsCase):
+    def setUp(self):
+        super().setUp()
+        self.rows("UPDATE crm.instance SET pid = pg_backend_pid()")  # trib-crm runs
+
+    def decide(self, ids, action, who="li", may_decide_alone=True):
+        """The error, or else the terms that need a second user, or else None."""
+        (terms, error), = self.call_rows("trib.decide_refunds", ids, action, who, "a test", may_decide_alone)
+        return error or terms
+
+    def add_payout(self, gateway="wechat"):
+        """B has refunded 400 of A's sale, and the next step is the request."""
+        tender = TENDER | {"type": gateway, "amount": 400}
+        self.add_entry(A, sale={"tenders": [tender]})
+        self.follow(B, self.add_entry(B, refund=OF_FIRST | {"paid_out": [tender]}))
+        self.rows("UPDATE crm.refund SET step = 'request' WHERE step = 'check'")
+
+    def pay_out(self, no, fen, request="proposal 1", is_again=None, **tender):
+        """HQ books an entry of a closing."""
+        seq = self.add_entry(HQ, order_no=f"closing-{no}", decision={"no": no},
+                             refund_top_up={"paid_out": {"type": "bank_card", "amount": fen} | tender})
+        self.call("trib.note_hq_payout", record("trib.card_item", seq=seq, account=ACCOUNT, at_ms=no, request=request,
+                                                is_again=is_again))
+
+    def listed(self):
+        return self.rows("SELECT amount, state FROM trib.refund ORDER BY created_at")
+
+    def ids(self):
+        return [its_id for its_id, in self.rows("SELECT id FROM trib.refund ORDER BY created_at")]
+
     def add(self, state="new", step="query", **columns):
         self.insert("crm.refund", **REFUND | dict(state=state, step=step, due_at=step and NOON) | columns)
 
@@ -117,9 +149,10 @@ class ToPayers(RowsCase):
         self.assert_row("crm.refund", state="accepted", number="RF1N2")
 
     def test_no_request_leaves_twice_or_before_the_file_is_read(self):
-        self.add(step="request")
+        self.add_payout()
 
-        calls = [self.due(at(-1)), self.due(busy='["RF1"]'), self.due(noted_bytes=1), self.due(), self.due()]
+        calls = [self.due(at(-1)), self.due(busy=json.dumps(self.ids())), self.due(noted_bytes=1), self.due(),
+                 self.due()]
 
         self.assertEqual(calls, [[], [], [], ["request"], ["query"]])
         self.assert_row("crm.refund", state="requested")
@@ -128,7 +161,7 @@ class ToPayers(RowsCase):
         for gateway, seconds in (("wechat", 63), ("alipay", 4)):
             with self.case(gateway):
                 self.add("refunded", None, id="RF0", gateway=gateway, requested_at=NOON)
-                self.add(step="request", gateway=gateway)
+                self.add_payout(gateway)
 
                 self.assertEqual([self.due(at(seconds - 1)), self.due(at(seconds))], [[], ["request"]])
 
@@ -154,8 +187,7 @@ class ToPayers(RowsCase):
         self.add("held", None, hold="quota")
         self.add("accepted", id="RF2")
 
-        errors = [self.call("crm.decide_refunds", ids, "release", "li", "a test", NOON)
-                  for ids in (["RF1", "RF2"], ["RF1", "RF3"], ["RF1"])]
+        errors = [self.decide(ids, "release") for ids in (["RF1", "RF2"], ["RF1", "RF3"], ["RF1"])]
 
         self.assertEqual(errors, ["refund_not_waiting", "no_such_refund", None])
         self.assertEqual(self.rows("SELECT state, step, hold FROM crm.refund ORDER BY id"),
@@ -169,7 +201,7 @@ class ToPayers(RowsCase):
             with self.case(kind, action):
                 self.add("held", None, kind=kind)
 
-                self.call("crm.decide_refunds", ["RF1"], action, "li", "a test", NOON)
+                self.decide(["RF1"], action)
                 self.end_step("done")
 
                 self.assert_row("crm.payment", state=state, paid_out=paid_out)
@@ -198,6 +230,123 @@ class ToPayers(RowsCase):
     def test_finance_cannot_release_an_invalid_refund(self):
         self.add("invalid", None)
 
-        errors = [self.call("crm.decide_refunds", ["RF1"], action, "li", "", NOON) for action in ("release", "decline")]
+        errors = [self.decide(["RF1"], action) for action in ("release", "decline")]
 
         self.assertEqual(errors, ["refund_not_waiting", None])
+
+    def test_a_gateway_s_refund_is_not_decided_while_trib_crm_cannot_keep_that(self):
+        self.add("held", None)
+        self.pay_out(1, 100)
+        self.rows("UPDATE crm.instance SET pid = NULL")
+
+        self.assertEqual([self.decide([its_id], "pay_by_hand") for its_id in self.ids()], [None, "crm_unavailable"])
+
+    def test_sp10_after_a_restore_finance_decides_only_after_a_new_query(self):
+        for state, step, columns in (("held", None, {"hold": "quota"}), ("refused", "request", {"refusal": "x"})):
+            with self.case(state):
+                self.add(state, step, **columns)
+
+                self.call("trib.save_recovery", 2, True, 0, "{}", "{}")
+
+                self.assertEqual((self.decide(["RF1"], "pay_by_hand"), self.due()), ("refund_not_waiting", ["query"]))
+                self.end_step("unknown")
+                self.assert_row("crm.refund", state=state)
+
+    def test_sp11_only_what_finance_pays_is_listed_and_a_closing_is_one_row(self):
+        self.pay_out(1, 100)
+        self.pay_out(2, 20)
+        self.pay_out(3, 4, type="stored_value")
+        self.pay_out(4, 8, is_to_payer=True)
+        self.pay_out(5, 0, "proposal 2")
+        self.pay_out(6, 7, None)
+        self.pay_out(7, 9, None)
+
+        self.assertEqual(self.listed(), [(120, "owed"), (7, "owed"), (9, "owed")])
+
+    def test_sp11_an_entry_that_comes_back_after_its_closing_was_paid_gets_a_row_of_its_own(self):
+        self.pay_out(1, 100, is_again=True)
+        self.decide(self.ids(), "pay_by_hand")
+
+        self.pay_out(2, 20, is_again=True)
+
+        self.assertEqual(self.listed(), [(100, "paid_by_hand"), (20, "held")])
+
+    def test_sp11_a_new_payout_is_held_if_it_may_repeat_a_lost_one(self):
+        lost = ("INSERT INTO trib.card_redo (no, account, accounts, lots, bytes, is_urgent)"
+                f" VALUES (9, '{ACCOUNT}', ARRAY[]::uuid[], ARRAY[]::int8[], '', false)")
+        restored = "UPDATE trib.chain SET machine_restored_at = now() - interval '%d days'"
+        for change, state in ((lost, "held"), (restored % 29, "held"), (restored % 30, "owed")):
+            with self.case(change):
+                self.rows(change)
+
+                self.pay_out(1, 100)
+
+                self.assertEqual(self.listed(), [(100, state)])
+
+    def test_sp12_one_user_marks_no_more_than_the_quota(self):
+        for no, fen in enumerate((499999, 1, 1), 1):
+            self.pay_out(no, fen, None)
+        *_, last = ids = self.ids()
+
+        answers = [self.decide([its_id], "pay_by_hand", may_decide_alone=False) for its_id in ids]
+
+        self.assertEqual(answers, [None, None, {"ids": [last], "amount": 1}])
+        self.assertEqual(self.listed(), [(499999, "paid_by_hand"), (1, "paid_by_hand"), (1, "owed")])
+
+    def test_sp12_no_user_both_stops_a_refund_and_explains_its_item(self):
+        self.add("held", None)
+        self.insert("trib.payment", id=1, store=A, incarnation=1, seq=2, business_day=NOON.date(), day=NOON.date(),
+                    at=NOON, tender="wechat", amount=-400, verb=4, name="R", order_no="R", payment_ref=NUMBER)
+        self.insert("trib.bill_line", bill=1, line=1, at=NOON, amount=400, discount=0, fee=0, store_code="",
+                    channel_no="C", merchant_no=NUMBER, refund_no="")
+        for item in ("P1", "1-1"):
+            for action, is_stopped in (("pay_by_hand", True), ("decline", True), ("release", False)):
+                with self.case(item, action):
+                    self.insert("trib.bill_explanation", item=item, result="x", text="x", given_by="li")
+
+                    terms = self.decide(["RF1"], action, "li", False)
+                    self.decide(["RF1"], action, "wu", False)
+
+                    self.assertEqual(terms, {"ids": ["RF1"], "amount": 400} if is_stopped else None)
+                    self.assertEqual([self.call("trib.is_own_refund_item", *x)
+                                      for x in ((item, "wu"), (item, "li"), ("P2", "wu"))], [is_stopped, False, False])
+
+    def test_sp13_a_payout_or_void_of_a_payment_from_before_a_lost_machine_is_held(self):
+        self.add_payment("credited")
+        payment = record("crm.payment", number=NUMBER, refund_number="RF1", gateway="wechat", paid_out=400)
+        for restored_at, holds in ((at(1), ["machine_restored"] * 3), (NOON, [None, "quota", "quota"])):
+            with self.case(restored_at):
+                self.rows("UPDATE trib.chain SET machine_restored_at = {}", restored_at)
+
+                for store in (HQ, B):
+                    self.follow(store, self.add_entry(store, refund=OF_FIRST | {"paid_out": [TENDER]},
+                                                      decision={"no": 7}))
+                self.call("crm.add_refund", payment, "void", "A", NOON)
+
+                self.assertCountEqual([hold for hold, in self.rows("SELECT hold FROM crm.refund")], holds)
+
+    def test_sp13_a_lost_machine_holds_the_refunds_that_finance_may_have_paid_since_its_backup(self):
+        for state, step in (("new", "request"), ("requested", "query"), ("refused", "request"), ("held", None)):
+            with self.case(state):
+                self.add(state, step, refusal="x")
+
+                self.call("trib.restore_machine", NOON, 1, "{}", "[]")
+
+                self.assertEqual(self.due(), ["query"])
+                self.end_step("unknown")
+                self.assert_row("crm.refund", state="held", reason="machine_restored")
+
+    def test_sp14_an_altered_row_requests_only_what_its_entry_pays_out(self):
+        other = NUMBER.replace("A", "B")
+        for change, amounts in (("amount = 999", [400]), ("id = 'RF2'", []), (f"payment = '{other}'", []),
+                                ("gateway = 'alipay'", []), ("txn = 'A-1-1'", []), ("txn = NULL", []),
+                                ("kind = 'void'", []), ("kind = 'online'", [])):
+            with self.case(change):
+                self.add_payment("credited")
+                self.add_payout()
+                self.rows(f"UPDATE crm.refund SET {change}")
+
+                due = self.call_rows("crm.due_refunds", NOON, {"wechat": 8, "alipay": 8}, "[]", 0)
+
+                self.assertEqual([row["amount"] for row, in due], amounts)
+                self.assert_row("trib.refund", actions=[] if amounts else ["decline"])

@@ -50,7 +50,7 @@ class RefundCase(StorePaymentCase):
         return self.till(201, "POST refunds", body, store)
 
     def refunds(self, payment):
-        return self.call("GET", f"/v1/crm/refunds?number={payment['payment_ref']}")[1].get("items", [])
+        return self.call("GET", f"/v1/refunds?number={payment['payment_ref']}")[1].get("items", [])
 
     def wait_refunds(self, payment, *states, step_s=0):
         """Returns the payment's refunds when they have these states. Each look lets `step_s` seconds pass."""
@@ -77,7 +77,18 @@ class RefundCase(StorePaymentCase):
     def decide(self, action, *refunds):
         """Returns the error's code, or None."""
         body = {"ids": [refund["id"] for refund in refunds], "action": action, "reason": "a test"}
-        return self.call("POST", "/v1/crm/refunds/decide", body)[1].get("error", {}).get("code")
+        return self.call("POST", "/v1/refunds/decide", body)[1].get("error", {}).get("code")
+
+    def billed(self, payment):
+        """The results of the payment's lines on the bills of the chain's merchant."""
+        wallet = payment["tender"]
+        for day in self.gateways.bill_days(wallet):
+            path = pathlib.Path(self.chain.dir, f"{wallet}-{day}")
+            path.write_bytes(self.gateways.bill(wallet, day))
+            status, said = self.chain.tribctl_status("channel", "match", wallet, str(path))
+            self.assertIn(status, (0, 5), said)
+        return sorted(result for result, in self.chain.sql(
+            f"SELECT result FROM book.bill_line WHERE merchant_no = '{payment['payment_ref']}'"))
 
     def assert_to_payer(self, answer, payment, amount, paid_out=()):
         self.assertEqual((answer["paid_out"], answer["refunded_to_payer"]), (list(paid_out), [
@@ -120,17 +131,6 @@ class Refunds(RefundCase):
         return self.chain.sql(f"""BEGIN; {inserts}
             SELECT crm.payout_obstacle({row('refund', usual | refund)}, {row('payment', paid)});
             ROLLBACK""")[0][0]
-
-    def billed(self, payment):
-        """The results of the payment's lines on the bills of the chain's merchant."""
-        wallet = payment["tender"]
-        for day in self.gateways.bill_days(wallet):
-            path = pathlib.Path(self.chain.dir, f"{wallet}-{day}")
-            path.write_bytes(self.gateways.bill(wallet, day))
-            status, said = self.chain.tribctl_status("channel", "match", wallet, str(path))
-            self.assertIn(status, (0, 5), said)
-        return sorted(result for result, in self.chain.sql(
-            f"SELECT result FROM book.bill_line WHERE merchant_no = '{payment['payment_ref']}'"))
 
     def tasks(self):
         return sum(task["count"] for task in self.call("GET", "/v1/today")[1]["tasks"]
@@ -312,6 +312,63 @@ class Refunds(RefundCase):
 
         self.assertEqual((abnormal["actions"], held["reason"]), (["pay_by_hand", "decline"], "CLOSED"))
         self.assertEqual((self.kept(payment), self.requests(payment)), (0, 4))
+
+    def test_sp14_a_paid_refund_whose_row_gets_the_next_number_is_not_paid_again(self):
+        payment = self.sold("alipay")
+        self.refund(payment, amount=3000)
+        (refund,) = self.wait_refunds(payment, "refunded")
+        row = f"WHERE id = '{refund['id']}'"
+        self.addCleanup(self.chain.sql, f"DELETE FROM crm.refund {row}")
+
+        self.chain.sql("UPDATE crm.refund SET state = 'new', attempt = 2, step = 'request', due_at = created_at,"
+                       f" requested_at = NULL {row}")
+
+        wait_until(lambda: self.refunds(payment)[0]["reason"] == "former_not_closed" or self.requests(payment) > 1)
+        self.assertEqual((self.kept(payment), self.requests(payment)), (7000, 1))
+
+
+@pytest.mark.slow
+class LostMachine(RefundCase):
+    stores = 2
+
+    def lose_machine(self, dump):
+        """The steps of `trib-backup restore`, for a machine with HQ, the relay and the store 0101."""
+        chain, relay = self.chain, self.chain.relay(1)
+        for node in chain.store("0101"), chain.crm(), chain.hq(), relay:
+            chain.kill(node)
+        for path in pathlib.Path(relay["data"]).glob("spool*"):
+            path.unlink()
+        chain.load(dump)
+        chain.sql("SELECT trib.restore_machine(now(), 1, ARRAY(SELECT certificate FROM trib.incarnation"
+                  " WHERE trib.party_name(store) = '0101'))")
+        chain.start(chain.hq())
+        chain.start(relay)
+        chain.wait_books()
+        chain.replace("0101", "--release")
+        chain.start(chain.crm())
+        wait_until(lambda: chain.health(chain.store("0101")).get("history") == "complete")
+        wait_wallets(chain, [chain.store("0101")])
+
+    def test_a_refund_that_is_entered_again_waits_beside_the_first_one_on_the_bill(self):
+        payment = self.sold("alipay")
+        self.chain.wait_at_rest()
+        dump = self.chain.dump()
+        self.refund(payment, amount=3000)
+        self.wait_refunds(payment, "refunded")
+        self.lose_machine(dump)
+
+        self.refund(payment, amount=3000)
+        later = self.sold()
+        self.refund(later)
+        self.wait_refunds(payment, "held")
+        self.wait_refunds(later, "refunded")
+        self.billed(payment)
+
+        (held,) = self.refunds(payment)
+        self.assertEqual((held["reason"], self.kept(payment)), ("machine_restored", 7000))
+        self.assertEqual([(line["amount"], line["is_listed"]) for line in held["bill_refunds"]], [(3000, False)])
+        self.assertEqual(held["bills_until"], str(max(self.gateways.bill_days("alipay"))))
+        self.assertIn("machine_restored", self.chain.tribctl_status("refund", "list", "--waiting")[1])
 
 
 @pytest.mark.slow

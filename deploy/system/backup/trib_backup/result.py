@@ -109,11 +109,14 @@ def print_result(hq, record, stores):
                  "  补录退款时不要再次付款。"))
     if any(s["kind"] == "crm" for s in manifest["services"]):
         print(tr(f"* Online payments and refunds after {files_at}. Match the gateways' bills with\n"
-                 "  tribctl channel match; tribctl channel list then shows them. Refund a lost payment at the\n"
-                 "  gateway. Repeat a lost refund with tribctl crm refund; the gateway does not pay twice.",
+                 "  tribctl channel match; tribctl channel list then shows them. Refund a lost online payment\n"
+                 "  (OL…) at the gateway. Repeat its lost refund with tribctl crm refund; the gateway does not pay\n"
+                 "  twice. Do not refund a store's payment (SP…): its customer has got the goods. Refunds of older\n"
+                 "  store payments now wait for finance, who must first compare them with the bills.",
                  f"* {files_at} 之后的线上支付及退款。请用 tribctl channel match 导入支付渠道的账单，\n"
-                 "  tribctl channel list 会列出这些记录。丢失的支付请在支付渠道的商户平台退款；\n"
-                 "  丢失的退款请用 tribctl crm refund 重做，不会重复付款。"))
+                 "  tribctl channel list 会列出这些记录。丢失的线上支付（OL…）请在支付渠道的商户平台退款；\n"
+                 "  其丢失的退款请用 tribctl crm refund 重做，不会重复付款。门店的扫码收款（SP…）不要退款，\n"
+                 "  顾客已经拿到商品。此前的扫码收款再办退款时会暂缓，由财务核对账单后处理。"))
     print(tr(f"* What users did after {at}, such as notes and proposals. All permits have ended.\n"
              f"* Changes of users, and opt-outs, after {files_at}.\n"
              "* PostgreSQL's own settings, and Barman: set them up again if you had changed them.",
