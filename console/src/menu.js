@@ -176,12 +176,7 @@ const MENU = [
       { path: '/shifts', rights: ['stores'], title: () => t('交班', 'Shifts'), screen: Shifts },
       { path: '/bills', rights: ['books'], title: () => t('渠道对账', 'Bills'), screen: Bills },
       { path: '/merchants', rights: ['books'], title: () => t('商户号', 'Merchants'), screen: Merchants },
-      {
-        path: '/refunds',
-        isShown: () => may('books') && Boolean(user.value.has_crm),
-        title: () => t('原路退款', 'Refunds to payers'),
-        screen: Refunds,
-      },
+      { path: '/refunds', rights: ['books'], title: () => t('顾客退款', 'Refunds'), screen: Refunds },
       { path: '/expenses', rights: ['books'], title: () => t('费用与预算', 'Expenses'), screen: Expenses },
       { path: '/liability', rights: ['books'], title: () => t('储值余额', 'Liability'), screen: Liability },
       { path: '/custody', rights: ['books'], title: () => t('资金存管', 'Custody'), screen: Custody },

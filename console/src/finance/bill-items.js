@@ -40,6 +40,12 @@ const Unused = () => html`<p class="note">
     'An explanation refunds nothing. Have the store complete the order at its counter, or void the payment. ' +
       'This item closes by itself when the sale is booked, or a bill has the refund.',
   )}
+  ${' '}
+  ${t(
+    '如果这笔消费是随门店主机一起丢失的，顾客已经拿到商品：请对照小票填写说明，不要退款。',
+    'If the sale was lost with the store’s host, the customer has the goods: explain it by the receipt, ' +
+      'and refund nothing.',
+  )}
 </p>`
 
 const Differs = () => html`<p class="note">

@@ -18,9 +18,9 @@ function confirmClosing(preview, holder, reload) {
     title: () => t(`确认销户：应退 ${money(amount)}`, `Confirm the closing: HQ pays ${money(amount)}`),
     effect: () =>
       t(
-        '所有卡永久停用，自动续费和预约一并取消，不能撤销。请在销户完成后再付款给顾客。',
+        '所有卡永久停用，自动续费和预约一并取消，不能撤销。销户完成后，由财务按“顾客退款”中的记录付款。',
         'All cards stop working, and renewals and appointments end. This cannot be undone. ' +
-          'Pay the customer only after it is completed.',
+          'Finance then finds the amount under Refunds, and pays it.',
       ) + whenDone(),
     details: () => html`<p><b>${holder}</b> · ${word('refund_cause', cause)}</p>
       <${ProposalFacts} of=${preview} />`,

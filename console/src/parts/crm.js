@@ -73,7 +73,7 @@ export const column = (title, kind, value, more) => ({ title, kind, value, ...mo
 export const timeColumn = (title, timeOf, more) =>
   column(title, 'text', row => (timeOf(row) ? local(timeOf(row)) : '—'), more)
 
-const accountLink = ({ account }) =>
+export const accountLink = ({ account }) =>
   may('cards') ? html`<a href=${'#/cards?account=' + account}>${accountName(account)}</a>` : accountName(account)
 
 export const accountColumn = () =>

@@ -195,6 +195,8 @@ const CALLS = {
   'host pair_reception': p => [`/crm/receptions/${p.store}`, pick(p, 'name')],
   'integration add_reader': p => ['/crm/readers', pick(p, 'name')],
   'integration add_webhook': p => ['/crm/webhooks', pick(p, 'name', 'url', 'types')],
+  'refund_decision pay_by_hand': p => ['/refunds/decide', pick(p, 'ids', 'action')],
+  'refund_decision decline': p => ['/refunds/decide', pick(p, 'ids', 'action')],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],
   'relay replace_relay': (p, region) => [`/regions/${region}/replace`, {}],
   'staff staff_code': p => [`/stores/${p.store}/staff/${p.staff}/code`, {}],
@@ -204,18 +206,20 @@ const callOf = p => CALLS[`${p.subject.kind} ${p.action}`]?.(p, p.subject.id)
 
 export const mayFinish = p => Boolean(p.permit_ends && p.by === user.value.name && callOf(p))
 
+function effectOfFinishing(p) {
+  if (p.action === 'export_cards') return t('。文件只能下载一次。', '. You can download the file once.')
+  if (p.subject.kind === 'refund_decision') return t('。提交后立即生效。', '. It takes effect now.')
+  return t(
+    '。提交后立即生效；邀请码或入网码只显示一次。',
+    '. It takes effect now. An invitation or code is shown only once.',
+  )
+}
+
 /* Repeats the call of an approved proposal. what() describes the proposal. */
 export const finish = (p, what, reload) =>
   openForm({
     title: () => t('完成操作', 'Finish'),
-    effect: () =>
-      what() +
-      (p.action === 'export_cards'
-        ? t('。文件只能下载一次。', '. You can download the file once.')
-        : t(
-            '。提交后立即生效；邀请码或入网码只显示一次。',
-            '. It takes effect now. An invitation or code is shown only once.',
-          )),
+    effect: () => what() + effectOfFinishing(p),
     reason: p.reason,
     submit({ reason }) {
       const [path, body] = callOf(p)

@@ -206,6 +206,11 @@ const KINDS = {
     ) + (p.refunded_to_payer ? '' : t(' 到卡', ' onto the card')),
     '/transactions?' + new URLSearchParams({ number: p.txn, txn: p.txn }),
   ],
+  refund_decision: ({ action, ids, amount }, id) => [
+    word('refund_action', action) +
+      t(`：${ids.length} 笔退款，共 ${money(amount)}`, `: ${money(amount)}, refunds: ${ids.length}`),
+    ids.length === 1 ? '/refunds?number=' + id : '/refunds?only=waiting',
+  ],
   user: (p, id) => [userChange(p, id)],
   period: (p, id) => [t(`${id} 月结`, `Close month ${id}`), '/settlements?period=' + id],
   rules: (p, id) => [

@@ -20,6 +20,7 @@ const IN_FEN = [
   'revived',
   'awards',
   'cancelled_packages',
+  'paid_by_hand',
   'page_packages',
 ]
 

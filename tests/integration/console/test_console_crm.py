@@ -28,7 +28,7 @@ ACTIONS = {
     "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
     "fill_day": Action(CARDS, "POST crm/walk-in-bookings, POST crm/time-off"),
     "refund_payment": Action(CARDS, "POST crm/accounts/*/payments/*/refund"),
-    "decide_refund": Action("finance operations", "POST crm/refunds/decide"),
+    "decide_refund": Action("finance operations", "POST refunds/decide"),
     "cancel_renewal": Action(CARDS, "POST crm/accounts/*/renewals/*/cancel"),
     "export_renewals": Action(f"{CARDS} finance auditor", page="/renewals?view=cancelled",
                               files={"renewals-": "old-plan"}),
@@ -431,7 +431,7 @@ class CrmActions(RolesCase):
         self.page.see("¥123.45", ".change-form")
         self.submit()
 
-        (refund,) = self.call(f"GET crm/refunds?number=SP{number}")["items"]
+        (refund,) = self.call(f"GET refunds?number=SP{number}")["items"]
         self.assertEqual((refund["state"], refund["decided_by"]), ("paid_by_hand", self.user))
 
     def void_payment(self):
@@ -480,7 +480,7 @@ class CrmActions(RolesCase):
         self.assertEqual([(order["merchant"], gateways.refunded(order)) for order in gateways.orders.values()],
                          [(merchant, 1)])
         (number,) = gateways.orders
-        self.assertEqual([row["kind"] for row in self.call(f"GET crm/refunds?number={number}")["items"]], ["check"])
+        self.assertEqual([row["kind"] for row in self.call(f"GET refunds?number={number}")["items"]], ["check"])
 
     def cancel_renewal(self):
         """This chain has no ONLINE, so no worker touches the rows."""
