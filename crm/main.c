@@ -32,7 +32,7 @@ static const struct config_key keys[] = {
 	{ "crm", "webhook_timeout_ms", CONFIG_INT, "15000", false, 100, 600000,
 	  "how long a webhook endpoint may take to answer" },
 	{ "crm", "private_webhooks", CONFIG_BOOL, "no", false, 0, 0,
-	  "yes: webhooks may use http://; they and the tests of providers may reach this machine and private networks" },
+	  "yes: webhooks may use http://; they and providers' tests may reach this machine and private networks" },
 	{ "crm", "metrics_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
 	  "where Prometheus on another machine reads metrics, with the token in metrics.token; e.g. *:7407" },
 	{ "crm", "public_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,

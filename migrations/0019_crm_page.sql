@@ -29,7 +29,7 @@ CREATE TABLE crm.session (
 	token bytea PRIMARY KEY,       -- the keyed hash of the cookie
 	recipient bytea NOT NULL,
 	account uuid,                  -- null: the session may only use what belongs to the number
-	account_mac bytea,             -- the keyed hash of cookie and account, without which trib-crm ignores the latter
+	account_mac bytea,             -- the keyed hash of cookie and account; without it trib-crm ignores the latter
 	opened_at timestamptz NOT NULL DEFAULT now(),
 	last_decision bigint NOT NULL, -- book.last_card_decision() at its code, or before its last proof
 	is_by_wechat boolean NOT NULL DEFAULT false, -- a link has opened it, and no code (MC9)

@@ -134,7 +134,7 @@ LANGUAGE sql STABLE AS $$
 	GROUP BY store
 $$;
 
--- Returns the hashes of the days that trib.save_membership_days() has saved of each store's memberships in those months.
+-- Returns the hashes of what trib.save_membership_days() has saved of each store's memberships in those months.
 CREATE OR REPLACE FUNCTION trib.membership_hashes(month date)
 RETURNS TABLE (store integer, hash bytea)
 LANGUAGE sql STABLE AS $$
@@ -151,8 +151,9 @@ LANGUAGE sql STABLE AS $$
 	GROUP BY store
 $$;
 
--- Returns the SHA-256 of a month's postings, settlement, VAT rates, costs and memberships' days (B123). Hashes of closed
--- months are stored, so the hashed text must never change. A month without one of the last three adds nothing for it.
+-- Returns the SHA-256 of a month's postings, settlement, VAT rates, costs and memberships' days (B123). Hashes of
+-- closed months are stored, so the hashed text must never change. A month without one of the last three adds nothing
+-- for it.
 CREATE OR REPLACE FUNCTION trib.period_hash(month date) RETURNS bytea LANGUAGE sql STABLE AS $$
 	SELECT sha256(
 		coalesce(

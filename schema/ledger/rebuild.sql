@@ -44,7 +44,9 @@ BEGIN
 	PERFORM trib.clear_slots() WHERE 'slot_total' = ANY (checks);
 	-- Both make the tier review read all accounts. The first also makes their histories invalid.
 	UPDATE trib.tier_review SET asked = '' WHERE 'tier_history' = ANY (checks);
-	UPDATE trib.tier_review SET swept = '00000000-0000-0000-0000-000000000000' WHERE 'membership_period' = ANY (checks);
+	UPDATE trib.tier_review
+	SET swept = '00000000-0000-0000-0000-000000000000'
+	WHERE 'membership_period' = ANY (checks);
 	DELETE FROM trib.membership_period p
 	WHERE 'membership_period' = ANY (checks) AND NOT EXISTS (
 		SELECT FROM trib.membership_held m

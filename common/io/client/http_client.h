@@ -57,8 +57,8 @@ struct http_result { /* borrowed until the callback returns */
 
 typedef void http_done(void *ctx, const struct http_result *r);
 
-/* Return why a call has no answer, as a code: certificate_untrusted, tls_not_offered, tls_failed, host_unknown, timeout,
- * address_not_public or unreachable. */
+/* Return why a call has no answer, as a code: certificate_untrusted, tls_not_offered, tls_failed, host_unknown,
+ * timeout, address_not_public or unreachable. */
 const char *http_result_cause(const struct http_result *r);
 
 /* ERR_FULL. */

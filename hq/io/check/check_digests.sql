@@ -75,7 +75,8 @@ FROM (
 	FROM trib.account_sum
 ) s
 WHERE until < last_day OR (
-	first_day, last_day, all_orders, all_spend, first_order, last_order, is_alone, is_alone_in_store, 0, 0, order_days
+	first_day, last_day, all_orders, all_spend, first_order, last_order, is_alone, is_alone_in_store,
+	0, 0, order_days
 ) IS DISTINCT FROM (
 	days[1], days[cardinality(days)], orders[cardinality(days) + 1], spend[cardinality(days) + 1], order_days[1],
 	order_days[cardinality(order_days)], n_rows = 1, n_in_store = 1, orders[1], spend[1],
@@ -338,7 +339,9 @@ WHERE b.is_whole AND b.basis IS NOT NULL
 SELECT d.is_found, '', l.store, l.business_day, concat_ws(' ', d.verb, d.name), NULL::uuid, 1, d.tills, d.books, 0, 0
 FROM trib.day_list l
 CROSS JOIN LATERAL (
-	SELECT true AS is_found, * FROM trib.day_difference x WHERE (x.store, x.business_day) = (l.store, l.business_day)
+	SELECT true AS is_found, *
+	FROM trib.day_difference x
+	WHERE (x.store, x.business_day) = (l.store, l.business_day)
 	UNION ALL
 	SELECT false, * FROM trib.list_differences(l.store, l.business_day)
 ) d

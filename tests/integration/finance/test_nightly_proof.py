@@ -14,7 +14,8 @@ RULES = {"name": "proof", "tiers": [{"name": "gold"}], "account_types": [{"name"
          "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 1000}],
                          "issue": {"days": 60}}]}
 AT_REST = """SELECT 1 FROM trib.report_backlog UNION ALL SELECT 1 FROM trib.tier_review_due
-    UNION ALL SELECT 1 FROM trib.tier_top_up UNION ALL SELECT 1 FROM trib.card_due UNION ALL SELECT 1 FROM trib.unsummed(1)
+    UNION ALL SELECT 1 FROM trib.tier_top_up UNION ALL SELECT 1 FROM trib.card_due
+    UNION ALL SELECT 1 FROM trib.unsummed(1)
     UNION ALL SELECT 1 FROM trib.tier_review WHERE swept IS NOT NULL OR booking < (SELECT max(no) FROM trib.booking)"""
 
 
@@ -115,7 +116,8 @@ class NightlyProof(DatedCase):
             finding = self.finding()
             is_rebuilt = self.chain.sql("""SELECT trib.rebuild('[{"check": "posting"}, {"check": "report_sum"}]')""")
 
-        self.assertEqual(([d["check"] for d in result["differences"]], finding), (["posting"], ("problem", "proof_failed")))
+        self.assertEqual(([d["check"] for d in result["differences"]], finding),
+                         (["posting"], ("problem", "proof_failed")))
         self.assertEqual((is_rebuilt, self.chain.sql(sums)), ([["f"]], before))
 
     def test_a_proof_that_cannot_finish_is_reported(self):

@@ -106,11 +106,13 @@ class ProviderSettings(PaymentCase):
         server = Server(None, 0, lambda peer, *_: peers.append(peer))
         self.addCleanup(server.close)
         at = f"localhost:{server.server_address[1]}"
-
-        answers = [self.post(f"crm/settings/{name}/test", to=RECIPIENTS.get(name), values=values)[1] for name, values in (
+        cases = (
             ("mail", {"mail_url": f"smtp://{at}", "mail_secret": "x"}),
             ("sms", {"sms_url": f"https://{at}", "sms_secret": "x"}),
-            ("alipay", {**form_values(self.gateways, "alipay"), "alipay_url": f"https://{at}"}))]
+            ("alipay", {**form_values(self.gateways, "alipay"), "alipay_url": f"https://{at}"}))
+
+        answers = [self.post(f"crm/settings/{name}/test", to=RECIPIENTS.get(name), values=values)[1]
+                   for name, values in cases]
 
         self.assertEqual(([answer.get("provider_code") for answer in answers], peers), (["address_not_public"] * 3, []))
 
