@@ -20,6 +20,7 @@ import {
   amount,
   amountField,
   awaitsScan,
+  awaitsSteps,
   choose,
   chooseStep,
   confirm,
@@ -63,7 +64,7 @@ function Amounts() {
   const steps = entry.steps ?? []
   const name = steps.length > 0 ? t('或输入金额（元）', 'Or an amount (yuan)') : t('金额（元）', 'Amount (yuan)')
   return html`<div class="stack">
-    <div class="choices steps">
+    <div class=${['choices steps', { awaited: awaitsSteps() }]}>
       ${steps.map(step => html`<${Step} key=${step.paid} step=${step} />`)}
       <div key="other" class="other" onPointerdown=${() => (entry.hasKeypad = true)}>
         <${Field} form=${entry} name="amount" label=${name} />

@@ -95,6 +95,8 @@ export function amount() {
   }
 }
 
+export const awaitsSteps = () => entry.steps === null && Boolean(slot.order.data.account) && !isConfirmed()
+
 /* What the entered amount gives, if the host has said so. */
 export const outcome = () => amount() && [entry.quote, ...(entry.steps ?? [])].find(one => one?.paid === amount())
 
