@@ -205,7 +205,7 @@ SELECT trib.memberships_of(root)::text FROM settled
 WITH {QUEUED}
 SELECT true, '', store, NULL::date, concat_ws(' ', incarnation, seq, transfer_no), NULL::uuid, {DAYS(first_day)},
 	{DAYS(last_day)}, is_last::integer, sum(d.after - d.first)::bigint,
-	trib.bounded(sum(d.after * d.after - d.first * d.first))
+	trib.bounded(coalesce(sum(d.after * d.after - d.first * d.first), 0))
 FROM trib.membership_period
 LEFT JOIN period USING (store, incarnation, seq, transfer_no)
 LEFT JOIN LATERAL (
