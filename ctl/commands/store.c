@@ -428,8 +428,9 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 
 static json_t *flags(const struct args *args)
 {
-	return json_pack("{s:b, s:b}", "yes", args_has(args, "yes"), "release",
-			 args_has(args, "release"));
+	return json_pack("{s:b, s:b, s:o*}", "yes", args_has(args, "yes"), "release",
+			 args_has(args, "release"), "give_up_queued",
+			 args_has(args, "give-up-queued") ? json_true() : NULL);
 }
 
 static int store_replace(struct ctl *ctl, const struct args *args)
@@ -494,6 +495,9 @@ static int store_release(struct ctl *ctl, const struct args *args)
 #define EVEN_IF_HEARD                                                     \
 	{ "yes", NULL, false, "even if the host was online a minute ago", \
 	  "即使一分钟内还收到过该主机的消息" }
+#define GIVE_UP_QUEUED                                                                \
+	{ "give-up-queued", NULL, false, "even if the host has unpaid queued orders", \
+	  "即使该主机还有未扣款的离线收单" }
 
 const struct command store_commands[] = {
 	{ .verb = { "list", store_list },
@@ -553,6 +557,7 @@ const struct command store_commands[] = {
 			 "同时吊销旧主机，效果同 store revoke" },
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
+		       GIVE_UP_QUEUED,
 		       REASON },
 	  .en = "Stop a store's host, and make a code for a new one",
 	  .zh = "停用门店主机，并为新主机生成入网码",
@@ -624,6 +629,7 @@ const struct command store_commands[] = {
 			 "会员卡的新归属门店，默认为本区域第一家门店" },
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
+		       GIVE_UP_QUEUED,
 		       REASON },
 	  .en = "Close a store permanently; its cards still work in the others",
 	  .zh = "永久闭店；其会员卡可在其他门店继续使用",

@@ -370,9 +370,9 @@ struct http_request;
 	  "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。", \
 	  "The store's cards need a new home, which must be another store with a host.") \
 	X(HQ_ERROR_ORDERS_QUEUED, 409, "orders_queued", \
-	  "这台主机还有未扣款的离线收单，停用后无法再扣款。请先让店长处理；确实要放弃，请加 --yes。", \
+	  "这台主机还有未扣款的离线收单，停用后无法再扣款。请先让店长处理；确实要放弃，请在 tribctl 命令中加 --give-up-queued。", \
 	  "This host has unpaid queued orders, which nobody can charge once it is stopped. Let the " \
-	  "manager settle them first, or add --yes to give them up.") \
+	  "manager settle them first, or give them up with tribctl's option --give-up-queued.") \
 	X(HQ_ERROR_STORE_IS_ALIVE, 409, "store_is_alive", \
 	  "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要永久停用它，请加 --yes。", \
 	  "This store's host was online within the last minute. Check the code; if you do want " \

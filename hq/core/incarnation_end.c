@@ -13,7 +13,7 @@ enum end_outcome incarnation_end_decide(const struct end_case *c)
 		return END_STORE_CLOSED;
 	if (c->verb == END_CLOSE && !c->has_successor_store)
 		return END_NO_SUCCESSOR_STORE;
-	if (c->has_queued_orders && !c->is_confirmed)
+	if (c->has_queued_orders && !c->gives_up_queue && (c->is_alive || !c->is_confirmed))
 		return END_ORDERS_QUEUED;
 	if (c->is_alive && !c->is_confirmed)
 		return END_STILL_ALIVE;

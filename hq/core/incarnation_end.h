@@ -24,6 +24,7 @@ struct end_case {
 	bool has_queued_orders; /* which its store could still settle */
 	bool is_alive; /* the host that would be fenced was seen recently */
 	bool is_confirmed; /* the user wants it fenced even then */
+	bool gives_up_queue; /* the user wants it fenced even if it is alive and has queued orders */
 };
 
 enum end_outcome {

@@ -39,6 +39,7 @@ paths:
                 release:
                   type: boolean
                   description: Release its value at once. Refused with `needs_approval` where that needs dual approval.
+                give_up_queued: {type: boolean, description: Even if that host has unpaid queued orders.}
                 stolen: {type: boolean, description: Also revoke the old host.}
               additionalProperties: false
       responses:
@@ -169,6 +170,7 @@ paths:
                 release:
                   type: boolean
                   description: Release its value at once. Refused with `needs_approval` where that needs dual approval.
+                give_up_queued: {type: boolean, description: Even if that host has unpaid queued orders.}
                 home: {type: string, description: The new home store of its cards., format: store-code}
               additionalProperties: false
       responses:

@@ -274,6 +274,7 @@ static enum end_outcome decide(const struct ending *x, const PGresult *rows)
 				     json_object_get(x->answer, "queued_count") != NULL,
 		.is_confirmed = x->verb == END_ACCEPT || x->verb == END_RELEASE ||
 				call_bool(x->call, "yes"),
+		.gives_up_queue = x->verb == END_ACCEPT || call_bool(x->call, "give_up_queued"),
 	});
 }
 

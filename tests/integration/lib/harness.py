@@ -303,7 +303,8 @@ class Chain(cluster.Chain):
     def replace(self, code, *options):
         """Give a store a new host, as its admin does. Returns the old one, which is left as it is."""
         old = self.store(code)
-        answer = self.tribctl("store", "replace", code, "--yes", "--reason", "it is broken", *options)
+        answer = self.tribctl("store", "replace", code, "--yes", "--give-up-queued", "--reason", "it is broken",
+                              *options)
         self.new_host(old, answer["code"])
         return old
 

@@ -40,6 +40,21 @@ static void a_running_host_is_fenced_only_after_a_confirmation(void **state)
 	}
 }
 
+static void a_confirmation_gives_up_queued_orders_only_if_their_host_is_gone(void **state)
+{
+	struct end_case c = plain(END_REPLACE);
+
+	(void)state;
+	c.has_queued_orders = true;
+	assert_int_equal(incarnation_end_decide(&c), END_ORDERS_QUEUED);
+	c.is_confirmed = true;
+	assert_int_equal(incarnation_end_decide(&c), END_DO_FENCE);
+	c.is_alive = true;
+	assert_int_equal(incarnation_end_decide(&c), END_ORDERS_QUEUED);
+	c.gives_up_queue = true;
+	assert_int_equal(incarnation_end_decide(&c), END_DO_FENCE);
+}
+
 static void fencing_needs_no_approval_unless_it_releases(void **state)
 {
 	(void)state;
@@ -103,6 +118,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_verb_works_without_an_incarnation),
 		cmocka_unit_test(a_running_host_is_fenced_only_after_a_confirmation),
+		cmocka_unit_test(a_confirmation_gives_up_queued_orders_only_if_their_host_is_gone),
 		cmocka_unit_test(fencing_needs_no_approval_unless_it_releases),
 		cmocka_unit_test(a_release_alone_is_done_or_proposed_in_any_state_of_the_store),
 		cmocka_unit_test(the_host_of_a_closed_store_can_only_be_revoked),
