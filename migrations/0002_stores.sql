@@ -148,6 +148,7 @@ CREATE TABLE trib.incarnation (
 	-- Its entries may be priced by the rules of its certificate's region, or of one of these.
 	moved_to integer[] NOT NULL DEFAULT '{}',
 	fenced_at timestamptz,
+	is_repaired boolean NOT NULL DEFAULT false, -- the next one has its queued orders and its shifts
 	is_stranded boolean NOT NULL DEFAULT false, -- it may hold something, though it is not active
 	stranded_no bigint NOT NULL DEFAULT 0, -- rises whenever there may be more to release
 	release_reason text,           -- an operator has ordered a release, which is not complete yet

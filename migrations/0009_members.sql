@@ -126,6 +126,7 @@ CREATE TABLE trib.queued_pin (
 	order_no text NOT NULL,
 	amount bigint NOT NULL,
 	granted bigint NOT NULL DEFAULT 0,
+	is_renewed boolean NOT NULL DEFAULT false, -- see trib.renew_queued_pins()
 	is_wrong boolean NOT NULL,
 	earlier_of uuid,               -- the account, if one of its rows of trib.earlier_pin has allowed the order
 	earlier_at timestamptz,        -- and when

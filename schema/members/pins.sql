@@ -284,6 +284,19 @@ BEGIN
 END
 $$;
 
+-- Lets a damaged or restored host fetch value again for the queued orders that are not booked. The incarnation that ends
+-- may have got their grants without using them. HQ cannot verify that, so it does this only once for an order (SF3), and
+-- only if trib.order_key has all of the store's booked orders.
+CREATE OR REPLACE FUNCTION trib.renew_queued_pins(node integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.queued_pin q
+	SET granted = 0, is_renewed = true
+	WHERE store = node AND granted > 0 AND NOT is_renewed
+		AND NOT EXISTS (SELECT FROM trib.report_backlog b WHERE b.store = node)
+		AND NOT EXISTS (SELECT FROM trib.order_key k WHERE k.key = trib.key_of(q.order_no) AND k.store = node);
+END
+$$;
+
 -- Adds granted slices to their queued orders. The arrays are the stores, the orders and the fen. Raises TB002 if an
 -- order would get more than its amount.
 CREATE OR REPLACE FUNCTION trib.count_queued_grants(integer[], bytea[], bigint[]) RETURNS void LANGUAGE sql AS $$

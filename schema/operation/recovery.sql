@@ -450,7 +450,7 @@ DECLARE
 	due bigint := CASE WHEN is_revoked THEN i.revocation_due ELSE i.fence_due END;
 BEGIN
 	IF i.state = 'active' THEN
-		PERFORM trib.fence(node, incarnation_no, i.booked_seq);
+		PERFORM trib.fence(node, incarnation_no, i.booked_seq, false);
 	END IF;
 	IF is_revoked THEN
 		PERFORM trib.revoke(node, incarnation_no);

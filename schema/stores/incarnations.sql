@@ -133,17 +133,45 @@ LANGUAGE sql AS $$
 	SET turn = f.turn + 1;
 $$;
 
+-- Opens the exception `left_on_host` if an incarnation has queued orders or open shifts, as far as HQ knows. One that
+-- only carries a branch (field 13 of its certificate) has nothing of its own.
+CREATE OR REPLACE FUNCTION trib.report_left_on_host(node integer, incarnation_no integer)
+RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'left_on_host', node,
+		jsonb_strip_nulls(jsonb_build_object(
+			'incarnation', incarnation_no, 'queued_count', q.queued_count, 'queued_amount', q.queued_amount,
+			'reported_at', trib.rfc3339(q.last_seen), 'open_shifts', s.lanes
+		))
+	FROM trib.incarnation i
+	LEFT JOIN trib.reported_status q
+		ON (q.store, q.incarnation) = (i.store, i.incarnation) AND q.queued_count > 0
+	CROSS JOIN LATERAL (
+		SELECT string_agg(lane::text, ', ' ORDER BY lane)
+		FROM trib.shift
+		WHERE store = node AND incarnation <= incarnation_no AND state = 'open'
+	) s(lanes)
+	WHERE (i.store, i.incarnation) = (node, incarnation_no) AND (q.store IS NOT NULL OR s.lanes IS NOT NULL)
+		AND trib.int_of(trib.field_of(i.certificate, 1), 13) = 0;
+END
+$$;
+
 -- Fences an active incarnation at its booked position, and cancels the store's enrollment codes. Value in transit to
 -- it is stranded with the rest, because nobody knows whether it has arrived (B21). Raises TB001 if the incarnation is
--- not active, or is not booked exactly up to `seq`.
-CREATE OR REPLACE FUNCTION trib.fence(node integer, incarnation_no integer, seq bigint)
+-- not active, or is not booked exactly up to `seq`. `is_repaired` is as in trib.incarnation.
+CREATE OR REPLACE FUNCTION trib.fence(node integer, incarnation_no integer, seq bigint, is_repaired boolean)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	t trib.transit;
 BEGIN
+	PERFORM trib.renew_queued_pins(node) FROM trib.store WHERE store = node AND successor IS NOT NULL;
+	PERFORM trib.report_left_on_host(node, incarnation_no) WHERE NOT fence.is_repaired;
+
 	UPDATE trib.incarnation
-	SET state = 'ending', fenced_at = now(), is_stranded = true
+	SET state = 'ending', fenced_at = now(), is_stranded = true, is_repaired = fence.is_repaired
 	WHERE store = node AND incarnation = incarnation_no AND state = 'active' AND booked_seq = fence.seq;
 
 	PERFORM trib.expect('TB001', FOUND::integer, 1);

@@ -37,11 +37,19 @@ END
 $$;
 
 -- One row for each shift. A manager's recount closes a shift a second time, and so may a restored or cloned host. The
--- last count `z` then holds, and `f` is the first.
+-- last count `z` then holds, and `f` is the first. A shift is abandoned once an incarnation has ended without a repair.
 CREATE OR REPLACE VIEW trib.shift AS
 	SELECT o.id, o.store, s.code, o.incarnation, o.seq, o.lane, o.business_day,
-		CASE WHEN z.seq IS NOT NULL THEN 'closed' WHEN i.state = 'active' THEN 'open' ELSE 'abandoned' END
-			AS state,
+		CASE
+			WHEN z.seq IS NOT NULL THEN 'closed'
+			WHEN EXISTS (
+				SELECT
+				FROM trib.incarnation i
+				WHERE i.store = o.store AND i.incarnation >= o.incarnation
+					AND i.state <> 'active' AND NOT i.is_repaired
+			) THEN 'abandoned'
+			ELSE 'open'
+		END AS state,
 		o.at AS opened_at, o.operator AS opened_by, f.at AS closed_at, f.operator AS closed_by,
 		o.amount AS opening_float, m.cash_in, m.cash_out, c.sales, c.top_ups, c.refunds,
 		x.expected, z.amount AS counted, z.amount - x.expected AS difference, z.expected AS host_expected,
@@ -51,7 +59,6 @@ CREATE OR REPLACE VIEW trib.shift AS
 		CASE WHEN z.id <> f.id THEN coalesce(z.approved_by, z.operator) END AS recounted_by
 	FROM trib.shift_entry o
 	JOIN trib.store s ON s.store = o.store
-	JOIN trib.incarnation i ON i.store = o.store AND i.incarnation = o.incarnation
 	CROSS JOIN LATERAL (
 		SELECT coalesce(sum(e.amount) FILTER (WHERE e.action = 'cash_in'), 0) AS cash_in,
 			coalesce(sum(e.amount) FILTER (WHERE e.action = 'cash_out'), 0) AS cash_out

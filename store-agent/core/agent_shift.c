@@ -18,8 +18,9 @@ static enum code name_shift(struct agent *a, uint64_t seq, Trib__V1__Entry *e)
 	if (r == NULL)
 		return CODE_INTERNAL;
 	trib__v1__shift_ref__init(r);
-	r->incarnation = a->id.incarnation;
-	r->seq = seq;
+	r->incarnation = history_incarnation(seq) != 0 ? history_incarnation(seq) :
+							 a->id.incarnation;
+	r->seq = history_seq(seq);
 	e->in_shift = r;
 	return CODE_OK;
 }

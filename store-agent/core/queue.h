@@ -15,7 +15,8 @@
  *   SF2  The unpaid orders stay within the quotas `queued` and `queued_per_card`. A card whose balance is unknown
  *        needs a manager. A card with a refused order that was never paid cannot queue.
  *   SF3  A queued order is on the disk before its answer. It has neither the card's number nor a readable PIN.
- *        For its sealed PIN, HQ grants at most its amount in all, and counts at most one wrong try.
+ *        For its sealed PIN, HQ grants at most its amount in all, and counts at most one wrong try. If
+ *        its host is repaired or restored while the order is unpaid, HQ grants that amount one more time.
  *   SF4  A queued order is paid as an ordinary sale, with its own lines, for at most its amount.
  *   SF5  An order leaves the queue only by an entry with its name, in that entry's transaction. Cancels and
  *        write-offs count against `queued` for QUEUE_LOSS_MS.

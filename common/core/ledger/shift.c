@@ -83,9 +83,9 @@ int64_t shift_expected(const struct shift *s)
 const char *shift_ref_fault(const Trib__V1__Entry *e)
 {
 	const Trib__V1__ShiftRef *r = e->in_shift;
-	/* A shift lasts no longer than its host, so only a rewritten entry names an earlier one. */
 	bool is_own = r->incarnation == e->incarnation && r->seq <= e->seq;
-	bool is_inherited = e->late_of != NULL && r->incarnation == e->late_of->incarnation;
+	/* A rewritten entry names the shift of its original, and a repaired host continues its shifts. */
+	bool is_inherited = r->incarnation >= 1 && r->incarnation < e->incarnation;
 
 	if (!(is_own || is_inherited) || r->seq < 1 || r->seq > LOT_SEQ_MAX)
 		return "names a shift that its host has not opened";

@@ -45,7 +45,7 @@ struct shift_cash {
 bool shift_add_cash(struct shift_cash *to, const Trib__V1__Entry *e);
 
 struct shift {
-	uint64_t seq; /* of its opening; 0: there is no shift */
+	uint64_t seq; /* of its opening, or a ref if an earlier incarnation has that; 0: there is no shift */
 	uint32_t lane;
 	bool is_open;
 	int64_t opening_float, cash_in, cash_out;

@@ -65,7 +65,11 @@ const ADVICE = {
     'HQ admits only the later host, so the trade of the earlier one is not in the books. Stop using that host, and ' +
       'keep its disk. Enter its cards, top-ups and sales again from the receipts, and notify finance.',
   ],
-  journal_copied: ['请运维人员确定由哪一台主机继续营业。', 'Ask the sysadmin to decide which host stays in service.'],
+  journal_copied: [
+    '请运维人员确定由哪一台主机继续营业。如果由已暂停的主机继续，收银机须重新配对，员工须重新设置密码。',
+    'Ask the sysadmin to decide which host stays in service. If it is the stopped one, its tills must be paired ' +
+      'again, and its staff need new PINs.',
+  ],
   journal_corrected: [
     '数据没有丢失。请运维人员检查主机的磁盘；如果再次出现，请更换主机。',
     'Nothing is lost. Ask the sysadmin to check the host’s disk, and to replace the host if it happens again.',
@@ -187,7 +191,22 @@ const ADVICE = {
     '请运维人员查看 trib-hq 日志中的 quarantine_refused。',
     'Ask the sysadmin to look for quarantine_refused in the log of trib-hq.',
   ],
-  books_restored: ['请核对备份之后做过的人工操作。', 'Check what users had done since the backup.'],
+  books_restored: [
+    '交易和余额已自动补回，所列内容则只有备份中的部分。请询问各位用户在备份之后做过哪些操作，并重新办理。',
+    'Transactions and balances have come back. The listed things are as in the backup: ' +
+      'ask the users what they had done since, and repeat it.',
+  ],
+  phone_removed: [
+    '该会员在备份之后换过手机号。新号码已丢失，旧号码也已删除，以免被他人使用。请向门店核实会员本人，再为其登记手机号。',
+    'The member has changed the number since the backup. The new one is lost, and the old one was removed, because ' +
+      'it may be somebody else’s. Have the store identify the member, and enter the number.',
+  ],
+  left_on_host: [
+    '这是总部最后得知的情况。既不在新主机上、也不在交易记录中的离线收单不会再扣款，请凭小票联系顾客。' +
+      '未交班的班次请对照“交班”中的应有现金，手工清点钱箱。',
+    'This is what HQ knew last. A queued order that is neither on the new host nor among the transactions will not ' +
+      'be charged: contact that customer. For an open shift, count the drawer by hand, and compare it under Shifts.',
+  ],
   proposal_forged: [
     '总部已将其作废，没有执行。如果刚恢复过数据库，请核对该事项是否已办理；否则请查明谁能写入数据库。',
     'HQ has cancelled it, and has not carried it out. After a restore, check whether it was done earlier. ' +
@@ -279,6 +298,10 @@ const FORMATS = {
   has_lost_entries: yesOrNo,
   is_end_unknown: yesOrNo,
   unread,
+  lost,
+  last_booking: time,
+  queued_amount: fen,
+  reported_at: time,
   notice: id => (codesOf('example_template').includes(id) ? word('example_template', id) : id),
   sent_by: code => word('message_channel', code),
   parsed_file: code => word('parsed_file', code),

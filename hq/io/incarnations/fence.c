@@ -44,12 +44,14 @@ static int add_fence(const struct fence *f, struct own_entries *own, struct down
 {
 	const int64_t at[] = {
 		f->incarnation->node, f->incarnation->incarnation,
-		(int64_t)ingest_stream_at(own->h->ingest, f->incarnation->index)->booked.seq
+		(int64_t)ingest_stream_at(own->h->ingest, f->incarnation->index)->booked.seq,
+		f->is_repaired
 	};
 
 	incarnations_add_fenced(f, own);
 	if (f->incarnation->is_active)
-		down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8)", 3, at);
+		down_op_numbers(op, "SELECT trib.fence($1::int4, $2::int4, $3::int8, $4::bool)", 4,
+				at);
 	if (!f->is_revoked)
 		return down_op_end_log(op, f->incarnation);
 	down_op_numbers(op, "SELECT trib.revoke($1::int4, $2::int4)", 2, at);

@@ -24,6 +24,8 @@ struct fence {
 	bool is_revoked;
 	/* The signing key to which the next incarnation is promised; or NULL. */
 	const uint8_t *successor;
+	/* Its host was only damaged, and takes its queued orders and shifts into the next incarnation. */
+	bool is_repaired;
 	/* No user decides this. ERR_STATE if a user has ended the incarnation meanwhile. */
 	bool is_unattended;
 	/* This carries out a stored revocation. It fails if that is no longer stored. */

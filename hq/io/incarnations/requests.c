@@ -136,11 +136,13 @@ static void on_certified(void *ctx, int err, const char *refused, const Protobuf
 	on_step(ctx, err, refused);
 }
 
-static void promise(struct request *q, struct hq_stream *incarnation, const char *reason)
+static void promise(struct request *q, struct hq_stream *incarnation, bool is_repaired,
+		    const char *reason)
 {
 	const struct fence f = { .incarnation = incarnation,
 				 .reason = reason,
 				 .successor = q->m->sign_key.data,
+				 .is_repaired = is_repaired,
 				 .is_unattended = true };
 
 	incarnations_fence(q->h, &f, on_step, q);
@@ -157,7 +159,7 @@ static void go_on(struct request *q)
 	} else if (next == NULL && q->m->has_has_branch) {
 		enroll_grant(q->h, &q->subject, on_certified, q);
 	} else if (next != NULL && next->branch_of != NULL && next->is_active) {
-		promise(q, next, "it only carries a wrong branch");
+		promise(q, next, false, "it only carries a wrong branch");
 	} else {
 		if (next != NULL)
 			q->answer.certificate = trib__v1__signed__unpack(
@@ -232,6 +234,16 @@ static enum succession judge(struct request *q, const PGresult *rows)
 	return succession_judge(&f);
 }
 
+/* HQ promises a damaged host its next incarnation only if no entry is lost. */
+static bool is_repaired(const struct request *q)
+{
+	const uint32_t needed = TRIB__V1__UNREAD__UNREAD_QUEUED_ORDERS |
+				TRIB__V1__UNREAD__UNREAD_SHIFTS;
+	const struct succession_facts f = facts_of(q);
+
+	return succession_is_only_damaged(&f) && (q->m->damage->unread & needed) == 0;
+}
+
 static void on_looked(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct request *q = ctx;
@@ -249,7 +261,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR, NULL);
 		break;
 	case SUCCESSION_PROMISE:
-		promise(q, q->s,
+		promise(q, q->s, is_repaired(q),
 			q->m->damage != NULL ? "its journal was damaged" :
 					       "its host reconnected with an old journal");
 		break;

@@ -26,5 +26,6 @@ SELECT trib.note_damage('journal_damaged', @store::int4, jsonb_strip_nulls(jsonb
 	'is_end_unknown', nullif(@is_end_unknown::bool, false), 'unread', string_agg(u.name, ' ' ORDER BY u.no),
 	'has_lost_entries', @entries::text IS NOT NULL OR @is_end_unknown::bool
 )))
-FROM unnest(ARRAY['lanes', 'staff_pins', 'drafts', 'members', 'card_blocks', 'other']) WITH ORDINALITY AS u(name, no)
+FROM unnest(ARRAY['lanes', 'staff_pins', 'drafts', 'members', 'card_blocks', 'queued_orders', 'shifts', 'other'])
+	WITH ORDINALITY AS u(name, no)
 WHERE (@unread::int8 >> (u.no::int4 - 1)) & 1 = 1

@@ -96,11 +96,37 @@ int journal_drop_draft(struct journal *j, const char *order_no)
 	return journal_write(j, st);
 }
 
+#define INHERITED (INT64_C(1) << 62)
+
+/* The key of a seq or a ref (history.h). Keys sort by age, so those of refs are below 0. */
+static int64_t key_of(uint64_t ref)
+{
+	return (int64_t)ref - (history_incarnation(ref) != 0 ? INHERITED : 0);
+}
+
+int journal_inherit_shifts(struct journal *j, uint32_t incarnation)
+{
+	static const enum journal_statement updates[] = { JOURNAL_SHIFT_INHERIT,
+							  JOURNAL_SHIFT_ENTRY_INHERIT,
+							  JOURNAL_SHIFT_TENDER_INHERIT };
+	int r = 0;
+
+	for (size_t i = 0; i < sizeof(updates) / sizeof(updates[0]) && r == 0; i++) {
+		sqlite3_stmt *st = journal_statement(j, updates[i]);
+
+		journal_bind_int(st, 1, key_of(history_ref(incarnation, 0)));
+		r = journal_write(j, st);
+	}
+	return r;
+}
+
 /* Read JOURNAL_SHIFT_COLUMNS. */
 static struct shift shift_read(sqlite3_stmt *st)
 {
+	int64_t key = sqlite3_column_int64(st, 0);
+
 	return (struct shift){
-		.seq = (uint64_t)sqlite3_column_int64(st, 0),
+		.seq = (uint64_t)(key < 0 ? key + INHERITED : key),
 		.lane = (uint32_t)sqlite3_column_int64(st, 1),
 		.is_open = sqlite3_column_int(st, 2) != 0,
 		.opening_float = sqlite3_column_int64(st, 3),
@@ -122,7 +148,7 @@ void journal_shift_until(struct journal *j, uint32_t lane, uint64_t seq, struct 
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_LAST);
 
 	journal_bind_int(st, 1, lane);
-	journal_bind_int(st, 2, seq < INT64_MAX ? (int64_t)seq : INT64_MAX);
+	journal_bind_int(st, 2, seq < INT64_MAX ? key_of(seq) : INT64_MAX);
 	*ret = journal_row(j, st) ? shift_read(st) : (struct shift){ .seq = 0 };
 	journal_reset(st);
 }
@@ -144,7 +170,7 @@ void journal_each_shift_entry(struct journal *j, uint64_t shift_seq,
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_ENTRIES);
 
-	journal_bind_int(st, 1, (int64_t)shift_seq);
+	journal_bind_int(st, 1, key_of(shift_seq));
 	while (journal_row(j, st)) {
 		Trib__V1__Entry *e = trib__v1__entry__unpack(
 			NULL, (size_t)sqlite3_column_bytes(st, 0), sqlite3_column_blob(st, 0));
@@ -187,7 +213,7 @@ void journal_shift_tenders(struct journal *j, const struct shift *s, struct tend
 
 	*ret = (struct tender_sums){ 0 };
 	journal_bind_int(st, 1, s->lane);
-	journal_bind_int(st, 2, (int64_t)s->seq);
+	journal_bind_int(st, 2, key_of(s->seq));
 	while (journal_row(j, st)) {
 		int tender = sqlite3_column_int(st, 0), kind = sqlite3_column_int(st, 1);
 
@@ -202,7 +228,7 @@ int journal_put_shift(struct journal *j, const struct agent_append *x)
 	const struct shift *s = x->shift;
 	int r;
 
-	journal_bind_int(st, 1, (int64_t)s->seq);
+	journal_bind_int(st, 1, key_of(s->seq));
 	journal_bind_int(st, 2, s->lane);
 	journal_bind_int(st, 3, s->is_open);
 	journal_bind_int(st, 4, s->opening_float);
@@ -215,8 +241,9 @@ int journal_put_shift(struct journal *j, const struct agent_append *x)
 	if (r < 0 || x->entry->body_case != TRIB__V1__ENTRY__BODY_SHIFT)
 		return r;
 	st = journal_statement(j, JOURNAL_SHIFT_ENTRY_PUT);
-	journal_bind_int(st, 1, (int64_t)s->seq);
+	journal_bind_int(st, 1, key_of(s->seq));
 	journal_bind_int(st, 2, (int64_t)x->at.seq);
 	journal_bind_int(st, 3, !s->is_open);
+	journal_bind_blob(st, 4, x->bytes, x->len);
 	return journal_write(j, st);
 }

@@ -64,6 +64,10 @@ int MUST_CHECK journal_add_tenders(struct journal *j, const Trib__V1__Entry *e);
  * they include those before the opening. */
 void journal_shift_tenders(struct journal *j, const struct shift *s, struct tender_sums *ret);
 
+/* Make the shifts that were copied from the journal of `incarnation` inherited ones: their seqs become refs
+ * (history.h). Errors of journal_write(). */
+int MUST_CHECK journal_inherit_shifts(struct journal *j, uint32_t incarnation);
+
 /* Write x->shift, which x->entry has changed. */
 int MUST_CHECK journal_put_shift(struct journal *j, const struct agent_append *x);
 

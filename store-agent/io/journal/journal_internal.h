@@ -393,9 +393,14 @@
 	X(SHIFT_OPEN, "SELECT " JOURNAL_SHIFT_COLUMNS " FROM shift WHERE is_open ORDER BY lane")   \
 	X(SHIFT_PUT, "REPLACE INTO shift (" JOURNAL_SHIFT_COLUMNS ") "                             \
 		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)")                                \
-	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry (shift, seq, is_close) VALUES (?1, ?2, ?3)")   \
-	X(SHIFT_ENTRIES, "SELECT e.bytes FROM shift_entry s JOIN entry e ON e.seq = s.seq "        \
-			 "WHERE s.shift = ?1 ORDER BY s.seq")                                      \
+	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry (shift, seq, is_close, bytes) "                \
+			   "VALUES (?1, ?2, ?3, ?4)")                                              \
+	X(SHIFT_ENTRIES, "SELECT bytes FROM shift_entry WHERE shift = ?1 ORDER BY seq")            \
+	X(SHIFT_INHERIT, "UPDATE shift SET seq = seq + ?1 WHERE seq > 0")                          \
+	X(SHIFT_ENTRY_INHERIT, "UPDATE shift_entry SET seq = seq + ?1, "                           \
+			       "shift = iif(shift > 0, shift + ?1, shift) WHERE seq > 0")          \
+	X(SHIFT_TENDER_INHERIT,                                                                    \
+	  "UPDATE shift_tender SET after_shift = after_shift + ?1 WHERE after_shift > 0")          \
 	X(SHIFT_TENDER_ADD,                                                                        \
 	  "INSERT INTO shift_tender (lane, after_shift, tender, kind, amount) "                    \
 	  "VALUES (?1, coalesce((SELECT seq FROM shift WHERE lane = ?1 AND NOT is_open "           \

@@ -6,6 +6,7 @@
 
 #include "common/io/xalloc.h"
 #include "store-agent/core/branch.h"
+#include "store-agent/io/journal/journal_counter.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "wire.pb-c.h"
 
@@ -21,7 +22,10 @@ static const struct table {
 	{ "lane", UNREAD(LANES), "*", "" },
 	{ "staff_pin", UNREAD(STAFF_PINS), "*", "" },
 	{ "draft", UNREAD(DRAFTS), "*", "" },
-	{ "queued_order", UNREAD(DRAFTS), "*", "" },
+	{ "queued_order", UNREAD(QUEUED_ORDERS), "*", "" },
+	{ "shift", UNREAD(SHIFTS), "*", "" },
+	{ "shift_entry", UNREAD(SHIFTS), "*", "" },
+	{ "shift_tender", UNREAD(SHIFTS), "*", "" },
 	/* A paid payment becomes pending: it may have been used or voided since, which trib-crm knows. */
 	{ "payment", UNREAD(DRAFTS), JOURNAL_PAYMENT_FIELDS ", iif(state = 1, 0, state) AS state",
 	  "WHERE state <= 2" },
@@ -131,9 +135,16 @@ uint32_t journal_save_tables(sqlite3 *from, struct journal *to)
 	return unread;
 }
 
-/* An account that has lost its card's block or its need for a PIN must come from HQ again. */
-static bool is_left_out(const struct journal *j, const struct table *t)
+static bool is_left_out(const struct journal *j, enum journal_state state, const struct table *t)
 {
+	bool is_unread = (j->loss.unread & t->unread) != 0;
+
+	/* IC18 An older copy may have a lane that was revoked since, or a PIN that was changed. */
+	if (t->unread == UNREAD(LANES) || t->unread == UNREAD(STAFF_PINS))
+		return state == JOURNAL_OUTDATED || is_unread;
+	if (t->unread == UNREAD(SHIFTS))
+		return state != JOURNAL_ENDED || is_unread;
+	/* An account that has lost its card's block or its need for a PIN must come from HQ again. */
 	return (j->loss.unread & (UNREAD(MEMBERS) | UNREAD(CARD_BLOCKS))) != 0 &&
 	       t->unread == UNREAD(MEMBERS) && strcmp(t->name, "member_change") != 0;
 }
@@ -204,8 +215,8 @@ bool journal_has_branch(struct journal *j, uint64_t common_seq)
 	return walk(&w, common_seq) < 0 || w.branch.n > 0;
 }
 
-int journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next,
-		      uint32_t incarnation)
+int journal_fill_next(struct journal *j, enum journal_state state, uint64_t common_seq,
+		      struct journal *next, uint32_t incarnation)
 {
 	sqlite3_stmt *st = journal_statement(next, JOURNAL_BRANCH_PUT);
 	uint64_t *seqs = calloc(j->end.seq - common_seq + 1, sizeof(*seqs));
@@ -219,8 +230,10 @@ int journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *ne
 	}
 	free(seqs);
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]) && r == 0; i++) {
-		if (!is_left_out(j, &tables[i]) && !copy_table(j->db, &tables[i], next))
+		if (!is_left_out(j, state, &tables[i]) && !copy_table(j->db, &tables[i], next))
 			journal_die(j, "read");
 	}
+	if (r == 0)
+		r = journal_inherit_shifts(next, j->incarnation);
 	return r < 0 ? r : journal_commit(next);
 }

@@ -474,9 +474,10 @@ CREATE INDEX payment_of_order ON payment (order_no);
 CREATE INDEX payment_open ON payment (at_ms) WHERE state <= 2;
 CREATE INDEX payment_voided ON payment (voided_lane, voided_seq) WHERE voided_lane > 0;
 
--- shift: as in struct shift (shift.h).
+-- shift: as in struct shift (shift.h). In these three tables, an entry of an earlier incarnation has a seq below 0: see
+-- key_of() in journal_counter.c.
 CREATE TABLE shift (
-  seq INTEGER PRIMARY KEY REFERENCES entry (seq),
+  seq INTEGER PRIMARY KEY,
   lane INTEGER NOT NULL,
   is_open INTEGER NOT NULL,
   opening_float INTEGER NOT NULL,
@@ -494,6 +495,7 @@ CREATE TABLE shift_entry (
   shift INTEGER NOT NULL,
   seq INTEGER NOT NULL,
   is_close INTEGER NOT NULL,
+  bytes BLOB NOT NULL, -- a copy, because a repaired journal has only the shifts of the damaged one
   PRIMARY KEY (shift, seq)
 ) STRICT, WITHOUT ROWID;
 

@@ -9,7 +9,6 @@
 #include "common/io/fault.h"
 #include "common/io/file.h"
 #include "store-agent/io/journal/journal_end_file.h"
-#include "store-agent/io/journal/journal_next.h"
 
 #define NEXT "next"
 #define WAL_FILE JOURNAL_FILE "-wal"
@@ -63,7 +62,7 @@ void next_dir_drop(const char *dir)
 }
 
 int next_dir_complete(struct store *s, const Trib__V1__Signed *certificate, uint32_t incarnation,
-		      uint64_t common_seq, char *err)
+		      enum journal_state state, uint64_t common_seq, char *err)
 {
 	const ProtobufCBinaryData *payload = &certificate->payload;
 	uint8_t bytes[IDENTITY_CERTIFICATE_MAX];
@@ -75,7 +74,7 @@ int next_dir_complete(struct store *s, const Trib__V1__Signed *certificate, uint
 	r = journal_create(join(next, s->data_dir, NEXT), payload->data, payload->len, err);
 	if (r < 0 || (r = journal_open(next, payload->data, payload->len, &j, err)) < 0)
 		return r;
-	r = journal_fill_next(s->journal, common_seq, j, incarnation);
+	r = journal_fill_next(s->journal, state, common_seq, j, incarnation);
 	journal_close(j);
 	FAULT_POINT("store.next_journal_written");
 	if (r == 0 && (has(next, WAL_FILE) || /* closing could not move it into the file */

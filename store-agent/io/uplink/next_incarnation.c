@@ -160,22 +160,6 @@ static struct agent_claim claim_of(struct store *s, const Trib__V1__Position *p,
 	return c;
 }
 
-static void complete(struct store *s, const Trib__V1__Signed *m)
-{
-	struct next_incarnation *n = &s->uplink->next;
-	const Trib__V1__Certificate *c;
-	char err[STORE_ERROR_BYTES];
-
-	if (payload_unpack_certificate(&s->uplink->reader.arena, m->payload.data, m->payload.len,
-				       &c) < 0)
-		return;
-	n->is_complete =
-		succeeds(next_dir_complete(s, m, c->incarnation, n->search.common, err), err);
-	if (n->is_complete)
-		log_event(LOG_LEVEL_NOTICE, "next_incarnation", "incarnation=%u common_seq=%llu",
-			  c->incarnation, (unsigned long long)n->search.common);
-}
-
 static bool has_ended(struct store *s)
 {
 	const Trib__V1__Entry *last = NULL;
@@ -184,6 +168,35 @@ static bool has_ended(struct store *s)
 		last = journal_own_entry(s->journal, s->agent->id.incarnation,
 					 s->agent->durable.seq);
 	return last != NULL && last->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED;
+}
+
+/* HQ has booked the journal up to `booked_seq`. A carrier has only what it was allowed to take. */
+static enum journal_state state_of_journal(struct store *s, uint64_t booked_seq)
+{
+	const struct agent *a = s->agent;
+	bool is_latest = a->is_salvaged && s->uplink->next.search.common >= booked_seq;
+
+	if (is_latest && has_ended(s))
+		return JOURNAL_ENDED;
+	if (is_latest || a->id.is_branch)
+		return JOURNAL_LATEST;
+	return JOURNAL_OUTDATED;
+}
+
+static void complete(struct store *s, const Trib__V1__Signed *m, enum journal_state state)
+{
+	struct next_incarnation *n = &s->uplink->next;
+	const Trib__V1__Certificate *c;
+	char err[STORE_ERROR_BYTES];
+
+	if (payload_unpack_certificate(&s->uplink->reader.arena, m->payload.data, m->payload.len,
+				       &c) < 0)
+		return;
+	n->is_complete = succeeds(
+		next_dir_complete(s, m, c->incarnation, state, n->search.common, err), err);
+	if (n->is_complete)
+		log_event(LOG_LEVEL_NOTICE, "next_incarnation", "incarnation=%u common_seq=%llu",
+			  c->incarnation, (unsigned long long)n->search.common);
 }
 
 static void on_answer(struct store *s, const Trib__V1__IncarnationAnswer *a)
@@ -208,7 +221,7 @@ static void on_answer(struct store *s, const Trib__V1__IncarnationAnswer *a)
 		n->step = BRANCH_SEND;
 	}
 	if (n->step == BRANCH_FOUND && a->certificate != NULL)
-		complete(s, a->certificate);
+		complete(s, a->certificate, state_of_journal(s, booked.at.seq));
 	else if (n->step != BRANCH_SEND &&
 		 (!is_at(&was, n->step) ||
 		  memcmp(&was.search, &n->search, sizeof(was.search)) != 0))

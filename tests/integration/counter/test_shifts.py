@@ -4,14 +4,17 @@ import datetime
 import json
 import pathlib
 import shutil
+import signal
 import unittest
 
 import pytest
 
+import process
 from clock_host import HAS_FAKETIME
 from console_case import OneDayChain
 from counter_case import MANAGER, MANAGER_PIN, CounterCase, CounterChain, Device, OneClockChain
 from harness import wait_until
+from outputs import damage
 from restore_case import BackedUpChain
 
 RULES = {"name": "shifts", "account_types": [{"name": "default"}], "tiers": [{"name": "gold"}],
@@ -418,7 +421,7 @@ class Failures(ShiftsCase):
         card, lane = self.card(), self.lane()
         opened = lane.open_shift(100)
         lane.expect(201, "POST sales", self.sale(card, ("cash", 1259)))
-        self.chain.wait_booked()
+        self.chain.wait_at_rest()
         self.chain.cut(self.host, "reset")
         lane.expect(201, "POST sales", self.sale(card, ("cash", 505)))
 
@@ -430,9 +433,58 @@ class Failures(ShiftsCase):
 
         self.assertEqual([abandoned[name] for name in ("state", "expected", "counted")], ["abandoned", 1359, None])
         self.assertEqual((totals["sales"]["amount"], totals["open_shifts"]), (1259, []))
+        self.assertEqual(self.chain.sql("SELECT evidence->>'open_shifts' FROM trib.exception"
+                                        " WHERE kind = 'left_on_host'"), [[self.open_lanes()]])
         new.shift("shift_closed", "close", 0, shift=opened["shift"])
         wait_until(lambda: 1864 in [one["expected"] for one in self.chain.tribctl("shift", "list")],
                    what="the late sale counts, which")
+
+    def open_lanes(self):
+        return ", ".join(lane for lane, in self.chain.sql("SELECT lane FROM trib.shift WHERE counted IS NULL"
+                                                          " ORDER BY lane"))
+
+    def repair(self, incarnation):
+        """A page of the host's journal is damaged, and the host goes on as that incarnation."""
+        self.chain.wait_booked()
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM trib.claim WHERE incarnation = {incarnation - 1}"))
+        process.end([self.chain.process(self.host["name"])], signal.SIGTERM, 20)
+        damage(self.host["data"] + "/journal.db", "receipt")
+        self.chain.start(self.host)
+        wait_until(lambda: (health := self.chain.health(self.host) or {}).get("incarnation") == incarnation and
+                   health.get("history") == "complete")
+
+    def test_a_shift_goes_on_when_its_host_is_repaired_twice(self):
+        self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
+        card, lane = self.card(), self.lane()
+        earlier = lane.open_shift(5)
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 10)))
+        lane.shift(201, "close", 14)
+        opened = lane.open_shift(100)
+        for incarnation in (2, 3):
+            lane.expect(201, "POST sales", self.sale(card, ("cash", 1000), ("wechat", 7)))
+            lane.shift(201, "cash_in", incarnation, reason="change")
+            self.repair(incarnation)
+            session = lane.sign_in(MANAGER, MANAGER_PIN)
+        at_hq = wait_until(lambda: [one["state"] for one in self.chain.tribctl("shift", "list")
+                                    if one["shift"] == opened["shift"] and one["expected"] == 2105])
+
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 30)))
+        closed = lane.shift(201, "close", 2135, shift=opened["shift"])
+        recounted = lane.shift(201, "recount", 15, shift=earlier["shift"])
+        lane.open_shift(0)
+        following = lane.shift(201, "close", 0)
+
+        self.assertEqual((at_hq, session["shift"]["shift"], session["last_shift"]["shift"]),
+                         (["open"], opened["shift"], earlier["shift"]))
+        self.assertEqual([(one["shift"], one["difference"]) for one in (closed, recounted)],
+                         [(opened["shift"], 0), (earlier["shift"], 0)])
+        self.assertEqual([one["amount"] for one in closed["movements"]], [2, 3])
+        self.assertEqual([{one["tender"]: one["sales"] for one in shift["tenders"]} for shift in (closed, following)],
+                         [{"cash": 2030, "wechat": 14}, {}])
+        wait_until(lambda: [one["difference"] for one in self.chain.tribctl("shift", "list")
+                            if one["lane"] == opened["lane"]] == [0, 0, 0], what="HQ has the same sums, which")
+        self.assertEqual(self.chain.sql("SELECT DISTINCT kind FROM trib.exception"), [["journal_damaged"]])
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
     def test_hq_sums_both_branches_of_a_restored_host(self):
         card, lane, image = self.card(), self.lane(), self.host["data"] + ".image"

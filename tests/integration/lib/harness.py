@@ -339,6 +339,11 @@ class Chain(cluster.Chain):
         self._start_node(copy)
         return copy
 
+    def pair_again(self, host):
+        """A host that continues from an old copy has no lanes."""
+        host["token"] = self._pair_lane(host, "--lane", "1", "--manager")
+        self._save()
+
     @contextlib.contextmanager
     def locked(self, table):
         """Meanwhile nobody can read the table."""

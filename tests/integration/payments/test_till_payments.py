@@ -432,6 +432,7 @@ class Payments(StorePaymentCase):
         self.void(voided_later, store="0902")
         self.chain.heal(host)
         wait_until(lambda: (self.chain.health(host) or {}).get("incarnation") == 2)
+        self.chain.pair_again(host)
         self.wait_online("0902")
 
         self.wait_payment(sold, "0902", state="used")

@@ -52,8 +52,8 @@ class ClonesCase(IncarnationsCase):
             return next((f["host"] for f in findings if f["code"] == code), None)
         return wait_until(name, what=f"{host['name']} says {code}, which")
 
-    def wait_incarnation(self, host, incarnation):
-        """Wait until the host sells as that incarnation."""
+    def wait_incarnation(self, host, incarnation, keeps_lanes=False):
+        """Wait until the host sells as that incarnation. Unless it keeps its lanes, pair the till again."""
         def sells():
             health = self.chain.health(host)
             return health and health["incarnation"] == incarnation and health.get("history") == "complete"
@@ -62,6 +62,9 @@ class ClonesCase(IncarnationsCase):
         except AssertionError:
             self.chain.show_logs()
             raise
+        self.assertEqual(self.ask(host, "GET", "health")[0], 200 if keeps_lanes else 401)
+        if not keeps_lanes:
+            self.chain.pair_again(host)
 
     def accept(self, name):
         return self.chain.tribctl("store", "accept", self.code, name, *REASON)

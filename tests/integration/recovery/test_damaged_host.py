@@ -51,7 +51,7 @@ class Damaged(ClonesCase):
         wait_until(lambda: self.chain.process(self.host["name"]).pid is None)
 
     def assert_repaired(self, balance):
-        self.wait_incarnation(self.host, 2)
+        self.wait_incarnation(self.host, 2, keeps_lanes=True)
         wait_until(lambda: self.chain.tribctl("store", "incarnations", self.code)[0]["held"] == 0)
         self.assertEqual(self.sell(self.host, self.old, 100, order_no="booked")["txn"], self.sale["txn"])
         self.sell(self.host, self.old, balance)
@@ -130,7 +130,7 @@ class Damaged(ClonesCase):
 
         self.accept(name)
 
-        self.wait_incarnation(self.host, 3)
+        self.wait_incarnation(self.host, 3, keeps_lanes=True)
         self.assertTrue(seqs[0] < first <= seqs[30] <= last < seqs[-1])
         self.assertEqual(self.of_card(self.old), 1000 + 10 * (60 - (last - first + 1)))
         self.sell(self.host, self.old, 1000, "insufficient_here")
@@ -147,7 +147,7 @@ class Damaged(ClonesCase):
 
         self.accept(self.wait_stopped(self.host, "journal_salvage_needs_operator"))
 
-        self.wait_incarnation(self.host, 2)
+        self.wait_incarnation(self.host, 2, keeps_lanes=True)
         self.assertEqual((self.evidence()["is_end_unknown"], self.of_card(self.old)), (True, 1050))
         self.assertIn("lanes", self.evidence()["unread"])
         self.prove("journal_damaged")
@@ -163,7 +163,7 @@ class Damaged(ClonesCase):
         self.restore(image)
         self.chain.heal(self.host)
 
-        self.wait_incarnation(self.host, 2)
+        self.wait_incarnation(self.host, 2, keeps_lanes=True)
         self.wait_incarnations(("ending", 1000), ("active", 0))
         self.prove("journal_copied", "journal_damaged")
 

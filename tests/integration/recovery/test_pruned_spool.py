@@ -111,6 +111,7 @@ class StoreRestored(PrunedCase):
 
         wait_until(lambda: (chain.health(self.a) or {}).get("history") == "complete" and
                    chain.health(self.a)["incarnation"] == 2)
+        chain.pair_again(self.a)
         chain.tribctl("store", "release", "0101", *REASON)
         self.insist(self.a, "refunds", of={"txn": sale["txn"]})
         chain.replace("0102")

@@ -4,13 +4,15 @@ import contextlib
 import json
 import pathlib
 import shutil
+import signal
 
 import pytest
 
+import process
 from dated_chain import DatedChain
 from harness import http, wait_until
 from incarnations_case import REASON
-from outputs import files_of
+from outputs import damage, files_of
 from queue_case import PIN, QueueCase
 
 NEW_PIN = "771204"
@@ -333,10 +335,47 @@ class Queue(QueueCase):
         shutil.move(data + ".old", data)
         self.chain.start(self.host)
         wait_until(lambda: (self.chain.health(self.host) or {}).get("history") == "complete", 300, every=0.1)
+        self.assertEqual(self.ask(self.host, "GET", "health")[0], 401)
+        self.chain.pair_again(self.host)
         self.wait_sent()
 
         self.settle(refused, "order_conflict", tender="cash", amount=3000)
         self.assertEqual((self.of_card(card), self.listed(self.host)["orders"]), (57000, []))
+
+    def test_a_working_host_is_replaced_only_if_its_queue_is_given_up_and_an_exception_has_the_sum(self):
+        self.refused(3000, 2000)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.reported_status JOIN trib.store USING (store)"
+                                          f" WHERE code = '{self.code}' AND queued_count = 2"))
+
+        status, said = self.chain.tribctl_status("store", "replace", self.code, "--yes", *REASON)
+        self.addCleanup(self.chain.kill, self.replace())
+
+        self.assertEqual((status, "--give-up-queued" in said), (1, True))
+        (kind, evidence), = self.exceptions()
+        self.assertEqual((kind, *map(json.loads(evidence).get, ("queued_count", "queued_amount"))),
+                         ("left_on_host", 2, 5000))
+
+    def test_a_repaired_host_has_an_order_paid_whose_grant_the_damaged_one_got(self):
+        self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
+        card = self.known_card(50000, pin=PIN)
+        self.sell(self.host, self.card(self.host, 100), 100)
+        self.wait_for(self.host)
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM trib.claim JOIN trib.store USING (store)"
+                                          f" WHERE code = '{self.code}'"))
+        self.cut(self.host)
+        order = self.queue(self.host, card, 3000, pin=PIN)
+        process.end([self.chain.process(self.host["name"])], signal.SIGTERM, 20)
+        damage(self.host["data"] + "/journal.db", "receipt")
+        self.chain.sql("INSERT INTO trib.queued_pin (store, order_no, amount, granted, is_wrong) SELECT store,"
+                       f" '{order['order_no']}', 3000, 3000, false FROM trib.store WHERE code = '{self.code}'")
+
+        self.chain.start(self.host)
+        self.chain.heal(self.host)
+
+        wait_until(lambda: (self.chain.health(self.host) or {}).get("history") == "complete", 300, every=0.1)
+        self.wait_sent()
+        self.assertEqual((self.state(order)["state"], self.of_card(card)), ("done", 47000))
+        self.prove("journal_damaged")
 
     def test_a_card_that_was_opened_offline_pays_when_hq_knows_it(self):
         with self.chain.offline(self.other):

@@ -84,7 +84,9 @@ static uint64_t next_count(const struct call *call)
 	if ((call->who.lacked_rights & STAFF_SELL) != 0)
 		return 0;
 	journal_last_shift(s->journal, call->who.lane, &last);
-	count = 2 * last.seq + !last.is_open;
+	if (history_incarnation(last.seq) != 0) /* an inherited shift comes before all others */
+		last.seq = 0;
+	count = 2 * last.seq + 1 + !last.is_open;
 	return count > lanes_get(&s->api->lanes, call->who.lane)->drawer_count ? count : 0;
 }
 

@@ -304,20 +304,27 @@ static bool read_query(struct call *call, struct page *p)
 	return false;
 }
 
+static void note_opening(void *ctx, const Trib__V1__Entry *e)
+{
+	if (e->shift->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
+		*(Trib__V1__Entry *)ctx = (Trib__V1__Entry){ .incarnation = e->incarnation,
+							     .seq = e->seq,
+							     .business_day = e->business_day };
+}
+
 /* Of a day that is over, a cashier sees the orders since the lane's shift was opened. False: the
  * call is refused. */
 static bool limit_to_shift(struct call *call, struct page *p)
 {
-	uint32_t incarnation = call->store->identity.agent.incarnation;
-	const Trib__V1__Entry *opening = NULL;
+	Trib__V1__Entry opening = TRIB__V1__ENTRY__INIT;
 	struct shift shift;
 
 	journal_last_shift(call->store->journal, call->who.lane, &shift);
 	if (shift.is_open && (call->who.lacked_rights & STAFF_MANAGE) != 0)
-		opening = journal_own_entry(call->store->journal, incarnation, shift.seq);
-	if (opening == NULL || p->day < opening->business_day)
+		journal_each_shift_entry(call->store->journal, shift.seq, note_opening, &opening);
+	if (opening.seq == 0 || p->day < opening.business_day)
 		return counter_check_right(call, STAFF_MANAGE);
-	p->after = history_ref(incarnation, shift.seq);
+	p->after = history_ref(opening.incarnation, opening.seq);
 	return true;
 }
 

@@ -6,7 +6,7 @@
 #include "store-agent/io/api/shift_answer.h"
 #include "store-agent/io/turn/store.h"
 
-/* Read "shift". One of another host gets a seq that no shift has. */
+/* Read "shift", as a seq or a ref. One of another store gets a seq that no shift has. */
 static uint64_t read_shift(struct command_reader *r)
 {
 	static const struct body_text bounds = { 1, TXN_TEXT_BYTES - 1, BODY_PRINTABLE };
@@ -23,7 +23,10 @@ static uint64_t read_shift(struct command_reader *r)
 			    "must be the shift's number, such as 0101-1-57");
 		return 0;
 	}
-	return strcmp(store, id->store) == 0 && incarnation == id->incarnation ? seq : UINT64_MAX;
+	if (strcmp(store, id->store) != 0 || incarnation == 0 || incarnation > id->incarnation ||
+	    seq == 0 || seq != history_seq(seq))
+		return UINT64_MAX;
+	return incarnation == id->incarnation ? seq : history_ref(incarnation, seq);
 }
 
 void handle_shifts(struct call *call)
