@@ -52,7 +52,7 @@ CREATE TABLE trib.hq_payout (
 	seq bigint NOT NULL,           -- of its first entry
 	order_nos text[] NOT NULL,     -- of all its entries
 	created_at timestamptz NOT NULL,
-	epoch integer,                 -- in which it is known to be unpaid; in any other one it is held (SP11)
+	is_held boolean NOT NULL,      -- a restore may have lost its mark as paid (SP11)
 	decided_by text,               -- the user who has marked it as paid
 	note text                      -- their reason
 );

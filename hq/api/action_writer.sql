@@ -75,6 +75,7 @@ WITH added AS (
 		SELECT FROM trib.exception
 		WHERE kind = 'audit_log_cut' AND state = 'open' AND evidence->'rows_written' = to_jsonb(@lost_seq::int8)
 	)
+	RETURNING trib.end_open_decisions()
 )
 INSERT INTO trib.action (id, at, who, address, call, reason, store, accounts)
 SELECT id, timestamptz 'epoch' + @at_us::int8 * interval '1 microsecond', @who::text, @address::text, @call::text,

@@ -362,7 +362,7 @@ $$;
 -- Carries out the opt-outs that a restore has lost (IC18), and skips those that the database has. `clearing` is a
 -- sealed change that clears the consent or the phone number, and `no_phone` is the hash of "". The change gets the
 -- opt-out's time, so it overrides an older value that a store sends again later, but not a newer one. The account
--- itself may not be recovered yet.
+-- itself may not be recovered yet. A member who loses their number in this way gets the exception `phone_removed`.
 CREATE OR REPLACE FUNCTION trib.repeat_opt_outs(opt_outs jsonb, years integer) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	o record;
@@ -402,6 +402,10 @@ BEGIN
 		FROM trib.member_homes(o.remaining)
 		WHERE store > 0
 		ON CONFLICT DO NOTHING;
+
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT 'phone_removed', 0, o.remaining, jsonb_build_object('at', trib.rfc3339(o.at))
+		WHERE NOT opt_outs @> jsonb_build_array(jsonb_build_object('account', o.account, 'kind', 'erasure'));
 	END LOOP;
 END
 $$;

@@ -70,9 +70,20 @@ CREATE OR REPLACE FUNCTION trib.skip_numbers(times integer) RETURNS bigint LANGU
 	FROM c
 $$;
 
+-- Makes sure that nobody acts twice on what users may have decided in a part of the database that is lost. It cancels
+-- the waiting proposals, and holds what finance may have paid (SP11). HQ calls it when it finds entries or rows of the
+-- audit log missing.
+CREATE OR REPLACE FUNCTION trib.end_open_decisions() RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.proposal
+	SET state = 'expired', decided_at = now(), outcome = '{"why": "books_restored"}'
+	WHERE state = 'waiting';
+
+	UPDATE trib.hq_payout SET is_held = true WHERE decided_by IS NULL
+$$;
+
 -- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those
 -- whose down logs may be longer than HQ's copy, and `pruned` has their `pruned_seq` (MD22). If `epoch` is new, it also
--- skips numbers and opens the exception `books_restored`.
+-- skips numbers and opens the exception `books_restored`, once for each recovery.
 CREATE OR REPLACE FUNCTION trib.save_recovery(
 	epoch integer, restored boolean, allowed integer, holders integer[], pruned bigint[]
 )
@@ -80,6 +91,7 @@ RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	was integer := (SELECT hq_epoch FROM trib.chain);
+	was_restored boolean := (SELECT is_restored FROM trib.chain);
 	codes bigint;
 BEGIN
 	UPDATE trib.chain
@@ -94,6 +106,7 @@ BEGIN
 	END IF;
 	UPDATE trib.chain SET hq_epoch = epoch, roster_version = (epoch - 1)::bigint << 32;
 	codes := trib.skip_numbers(epoch - was);
+	PERFORM trib.end_open_decisions();
 
 	-- SP10 A gateway may have paid these since the backup, so finance decides only after a new query. That must not
 	-- count a held one against the quota again.
@@ -105,12 +118,16 @@ BEGIN
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'books_restored', 0,
 		jsonb_build_object(
-			'last_booking', (SELECT at FROM trib.booking ORDER BY no DESC LIMIT 1),
+			'last_booking', (SELECT trib.rfc3339(at) FROM trib.booking ORDER BY no DESC LIMIT 1),
 			'codes_ended', codes,
-			'open_proposals', ARRAY(SELECT id FROM trib.proposal WHERE decided_by IS NULL ORDER BY id),
-			'do_again', 'codes, users, proposals, releases, limits, tiers given by hand, revivals'
+			'lost', (
+				SELECT string_agg(DISTINCT subject, ' ' ORDER BY subject)
+				FROM trib.table_class
+				WHERE name NOT LIKE 'host.%'
+			)
 		)
-	WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'books_restored' AND state = 'open');
+	WHERE NOT was_restored
+		OR NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'books_restored' AND state = 'open');
 END
 $$;
 

@@ -34,19 +34,17 @@ BEGIN
 		RETURN;
 	END IF;
 
-	SELECT c.hq_epoch
-	INTO p.epoch
-	FROM trib.chain c
-	WHERE i.is_again IS NOT TRUE AND (now() < c.machine_restored_at + interval '30 days') IS NOT TRUE
-		AND NOT EXISTS (SELECT FROM trib.card_redo WHERE account = ANY (trib.kin(i.account)));
+	p.is_held := i.is_again IS TRUE
+		OR EXISTS (SELECT FROM trib.chain WHERE now() < machine_restored_at + interval '30 days')
+		OR EXISTS (SELECT FROM trib.card_redo WHERE account = ANY (trib.kin(i.account)));
 
 	INSERT INTO trib.hq_payout AS o (
-		id, kind, request, account, tender, amount, payment_ref, seq, order_nos, created_at, epoch
+		id, kind, request, account, tender, amount, payment_ref, seq, order_nos, created_at, is_held
 	)
 	VALUES (
 		'RF' || upper(left(encode(sha256(trib.field_of(e.bytes, 27)), 'hex'), 24)),
 		replace(split_part(e.order_no, '-', 1), 'exception', 'claim'), i.request, i.account, p.tender, p.amount,
-		p.payment_ref, i.seq, ARRAY[e.order_no], to_timestamp(i.at_ms / 1000.0), p.epoch
+		p.payment_ref, i.seq, ARRAY[e.order_no], to_timestamp(i.at_ms / 1000.0), p.is_held
 	)
 	ON CONFLICT (account, request) WHERE decided_by IS NULL DO UPDATE
 	SET amount = o.amount + excluded.amount, order_nos = o.order_nos || excluded.order_nos;
@@ -76,8 +74,8 @@ CREATE OR REPLACE VIEW trib.refund AS
 		CROSS JOIN LATERAL (
 			SELECT CASE
 				WHEN p.decided_by IS NOT NULL THEN 'paid_by_hand'
-				WHEN p.epoch = (SELECT hq_epoch FROM trib.chain) THEN 'owed'
-				ELSE 'held'
+				WHEN p.is_held THEN 'held'
+				ELSE 'owed'
 			END
 		) s(state)
 	) both_kinds

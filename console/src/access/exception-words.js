@@ -281,6 +281,12 @@ const unread = text =>
     .map(code => word('unread_data', codesOf('unread_data').includes(code) ? code : 'other'))
     .join(t('、', ', '))
 
+const lost = text =>
+  text
+    .split(' ')
+    .map(code => word('lost_subject', code))
+    .join(t('；', '; '))
+
 /* One channel's part of a template. trib-crm reports it, so it may be no JSON. */
 function notice(json) {
   try {

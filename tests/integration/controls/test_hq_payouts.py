@@ -103,10 +103,22 @@ class Payouts(Cards, IncarnationsCase):
         self.chain.restore(dump)
         self.chain.wait_books()
         self.chain.wait_in_books()
-        if self.by("zhao", f"proposals/{proposal['id']}")["state"] == "waiting":
-            self.approve(proposal)
         newer = self.closed(100)
 
+        self.assertEqual(self.by("zhao", f"proposals/{proposal['id']}")["outcome"], {"why": "books_restored"})
         self.assertEqual([(row["amount"], row["state"], row["reason"])
                           for row in map(self.row, (older, recovered, newer))],
                          [(100, "held", "may_be_paid"), (100, "held", "may_be_paid"), (100, "owed", None)])
+
+    def test_a_restore_that_loses_only_calls_revives_neither_a_debt_nor_a_rejected_proposal(self):
+        paid, (_, proposal) = self.closed(100), self.propose_closing(60)
+        self.chain.wait_at_rest()
+        dump = self.chain.dump()
+        self.mark("zhao", paid)
+        self.by("zhao", f"proposals/{proposal['id']}/reject", reason="a test")
+
+        self.chain.restore(dump)
+
+        self.assertEqual((self.by("zhao", f"proposals/{proposal['id']}/approve", reason="a test"),
+                          self.row(paid)["state"]), ("already_decided", "held"))
+        self.chain.wait_books(epoch=1)

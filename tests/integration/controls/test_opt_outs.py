@@ -164,3 +164,5 @@ class ChangedInStore(OptOutCase):
 
         wait_until(lambda: self.member(account)["phone"] is None)
         wait_until(lambda: self.chain.till("0101", "POST", "/v1/cards/phone", change)[0] == 409)
+        self.assertIn(("phone_removed", account),
+                      [(x["kind"], x.get("account")) for x in self.at_hq("GET", "exceptions")["items"]])
