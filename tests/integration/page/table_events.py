@@ -329,6 +329,15 @@ def close_store(case):
     return follow
 
 
+def replace_host(case):
+    old = case.chain.replace(STORES[1])
+    wait_until(lambda: case.hq(f"stores/{STORES[1]}/incarnations")["items"][0]["state"] == "ended")
+    case.chain.kill(old)
+    wait_until(lambda: case.chain.health(case.chain.store(STORES[1])).get("history") == "complete")
+    case.wait_for_clocks()
+    return lambda s: None
+
+
 def change_rules(changes):
     """Publishes the first rules with {id: its changed fields, or None to leave it out}. No member's model changes."""
     def publish(case):
@@ -337,6 +346,13 @@ def change_rules(changes):
             for kind in ("top_ups", "packages", "memberships", "promotions")}})
         return lambda s: None
     return publish
+
+
+def count_kept_rows(case):
+    """{table: its number of rows} of those tables of the database that are kept outside."""
+    tables = case.chain.sql("SELECT name FROM trib.table_class WHERE class = 'kept_outside' AND name NOT LIKE 'host.%'")
+    query = " UNION ALL ".join(f"SELECT '{table}', count(*) FROM {table}" for table, in tables)
+    return {table: int(count) for table, count in case.chain.sql(query)}
 
 
 def restore(case):
@@ -352,6 +368,7 @@ def restore(case):
     case.each(lambda s: s.act(s.members, kept))
     case.rest()
     case.pay_debts()
+    before = count_kept_rows(case)
     case.chain.kill(case.chain.crm())
     case.chain.restore(dump)
     case.chain.wait_books(epoch=epoch)
@@ -360,6 +377,8 @@ def restore(case):
     case.wait_trusted()
     case.wait_online()
     case.run_campaigns()
+    case.rest()
+    expect("tables that have lost rows", [x for x, count in count_kept_rows(case).items() if count < before[x]], [])
     return follow
 
 
@@ -369,6 +388,7 @@ SCHEDULE = {
     2: ("change of the rules", change_rules({"bonus": {"steps": [{"paid": 10000, "bonus": 700}]}})),
     3: ("restore", restore),
     4: ("closing the store", close_store),
+    5: ("new host", replace_host),
     6: ("change of the rules", change_rules({"gold-month": {"price": 2800}, "swim-month": {"tier": "silver"}})),
     7: ("change of the rules", change_rules({"swim-month": {"price": 3500}, "gold-year": {"months": 6}})),
 }
