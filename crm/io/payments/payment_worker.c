@@ -21,6 +21,7 @@
 #define PEERS 3
 #define JOBS_PER_PEER 8
 #define NOT_NOTED "not_noted"
+#define STEM_BYTES 29 /* of crm.renewal_order() */
 
 /* A step that is under way. */
 struct job {
@@ -429,6 +430,26 @@ static bool note_step(const struct job *j)
 	return true;
 }
 
+/* A gateway confirms only that a number was paid. So the number must be one of ours, and name the order. A renewal's
+ * has a stem and the count of earlier attempts. Its order has that stem, and counts those that were cancelled (RN2).
+ * Otherwise a changed row could have any payment credited again and again. */
+static bool is_own_order(const struct job *j)
+{
+	const char *number = text_of(j, "number"), *order_no = order_no_of(j);
+
+	if (number[0] != 'R')
+		return payment_is_number(number);
+	if (optional_of(j, "plan") == NULL || strlen(number) <= STEM_BYTES ||
+	    strncmp(order_no, number, STEM_BYTES) != 0)
+		return false;
+	order_no += STEM_BYTES;
+	number += STEM_BYTES;
+	if (order_no[0] == '\0')
+		return true;
+	return order_no[0] != '0' && order_no[strspn(order_no, "0123456789")] == '\0' &&
+	       strtoul(order_no, NULL, 10) <= strtoul(number, NULL, 10);
+}
+
 static void begin_step(struct job *j)
 {
 	static const char *const calls[] = {
@@ -438,6 +459,10 @@ static void begin_step(struct job *j)
 		[GATEWAY_CHARGE] = "charge",
 	};
 
+	if (is_step(j, "credit") && is_by_gateway(j) && !is_own_order(j)) {
+		end_step(j, GATEWAY_FAILED, "other_order");
+		return;
+	}
 	if (is_step(j, "credit") && is_by_gateway(j) && !gateway_client_has_confirmed(j->row)) {
 		end_step(j, GATEWAY_OPEN, ""); /* a query comes first again */
 		return;
