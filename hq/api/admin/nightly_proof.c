@@ -18,11 +18,11 @@
 #include "hq/io/streams.h"
 
 #define HOUR_MS INT64_C(3600000)
-#define OVERDUE_MS (48 * HOUR_MS)
 #define RETRY_S 3600.
 
 static void run(void *ctx);
 static struct worker worker = { .run = run };
+static bool has_failed; /* the last proof that this worker has started did not finish */
 
 static int64_t setting(const struct hqd *h, const char *key)
 {
@@ -39,22 +39,25 @@ static int64_t time_of(const json_t *kept)
 	return (int64_t)timegm(&tm) * 1000;
 }
 
-/* A chain without a result counts from HQ's start. So does one whose result is dated ahead by a wrong clock. */
+/* The time of the result in this file. 0: there is none, or a wrong clock has dated it ahead. */
 static int64_t last_ms(const struct hqd *h, const char *file)
 {
 	json_t *kept = checks_read_kept(h, file);
-	int64_t at_ms = time_of(kept), now_ms = hq_wall_ms();
+	int64_t at_ms = time_of(kept);
 
 	json_decref(kept);
-	return at_ms != 0 && at_ms <= now_ms ? at_ms : now_ms - (hq_mono_ms() - h->started_ms);
+	return at_ms <= hq_wall_ms() ? at_ms : 0;
 }
 
-/* How often the hour of the proof has come since then. */
+/* How often the hour of the proof has come since then. Without a result a proof is due at once, because the machine
+ * may be switched off each night. */
 static int32_t nights_since(const struct hqd *h, const char *file)
 {
-	int64_t hour_ms = setting(h, "proof_hour") * HOUR_MS;
+	int64_t hour_ms = setting(h, "proof_hour") * HOUR_MS, at_ms = last_ms(h, file);
 
-	return time_zone_day(hq_wall_ms() - hour_ms) - time_zone_day(last_ms(h, file) - hour_ms);
+	if (at_ms == 0)
+		return INT32_MAX;
+	return time_zone_day(hq_wall_ms() - hour_ms) - time_zone_day(at_ms - hour_ms);
 }
 
 static void on_rebuilt(void *h, int err, const PGresult *rows, const char *message)
@@ -73,6 +76,7 @@ static void on_rebuilt(void *h, int err, const PGresult *rows, const char *messa
 
 static void on_checked(struct hqd *h, const char *result)
 {
+	has_failed = result == NULL;
 	if (result == NULL)
 		worker_fail(&worker, RETRY_S);
 	else
@@ -80,14 +84,16 @@ static void on_checked(struct hqd *h, const char *result)
 			      &result, on_rebuilt, h);
 }
 
-/* Books that a recovery has not completed would be proven in vain. */
+/* Books that a recovery has not completed would be proven in vain. A full proof needs the archive and more disk
+ * space, so a retry is a daily one. */
 static void run(void *ctx)
 {
 	struct hqd *h = ctx;
+	bool is_full = !has_failed &&
+		       nights_since(h, CHECK_LAST_FULL_FILE) >= setting(h, "full_proof_days");
 
 	if (nights_since(h, CHECK_LAST_FILE) < 1 || recovery_is_restored(h->recovery) ||
-	    !checks_start(h, nights_since(h, CHECK_LAST_FULL_FILE) >= setting(h, "full_proof_days"),
-			  on_checked))
+	    !checks_start(h, is_full, on_checked))
 		worker_done(&worker, (double)setting(h, "finance_interval_s"));
 }
 
@@ -97,11 +103,27 @@ void api_start_nightly_proof(struct hqd *h)
 		worker_wake(&worker, &h->workers, (double)setting(h, "finance_interval_s"));
 }
 
-/* A machine that was switched off needs time for its proof. */
-static bool is_overdue(const struct hqd *h)
+/* Whether the result in this file, which is due every so many days, is more than a day late. A machine that was
+ * switched off needs time for its proof. Without any result, the time counts from HQ's start. */
+static bool is_overdue(const struct hqd *h, const char *file, int64_t days)
 {
-	return setting(h, "proof_hour") >= 0 && hq_mono_ms() - h->started_ms > HOUR_MS &&
-	       hq_wall_ms() - last_ms(h, CHECK_LAST_FILE) > OVERDUE_MS;
+	int64_t at_ms = last_ms(h, file), up_ms = hq_mono_ms() - h->started_ms;
+
+	return setting(h, "proof_hour") >= 0 && up_ms > HOUR_MS &&
+	       (at_ms != 0 ? hq_wall_ms() - at_ms : up_ms) > (days + 1) * 24 * HOUR_MS;
+}
+
+static const char *problem_of(const struct hqd *h, json_int_t n_differences)
+{
+	if (n_differences > 0)
+		return "proof_failed";
+	if (checks_is_unfinished())
+		return "proof_unfinished";
+	if (is_overdue(h, CHECK_LAST_FILE, 1))
+		return "proof_overdue";
+	return is_overdue(h, CHECK_LAST_FULL_FILE, setting(h, "full_proof_days")) ?
+		       "full_proof_overdue" :
+		       NULL;
 }
 
 bool api_examine_proof(const struct hqd *h, json_t *findings)
@@ -109,15 +131,15 @@ bool api_examine_proof(const struct hqd *h, json_t *findings)
 	json_t *kept = checks_read_kept(h, CHECK_LAST_FILE);
 	json_int_t n =
 		json_integer_value(json_object_get(json_object_get(kept, "result"), "difference"));
-	const char *code = n > 0                  ? "proof_failed" :
-			   checks_is_unfinished() ? "proof_unfinished" :
-			   is_overdue(h)          ? "proof_overdue" :
-						    NULL;
+	const char *code = problem_of(h, n);
+	int64_t at_ms = last_ms(h, CHECK_LAST_FILE);
 
 	if (findings != NULL && (code != NULL || kept != NULL))
 		doctor_add(findings, code != NULL ? DOCTOR_PROBLEM : DOCTOR_OK, "proof",
 			   code != NULL ? code : "proof_ok", "{s:I, s:o}", "differences", n,
-			   "checked_at", api_time(last_ms(h, CHECK_LAST_FILE)));
+			   "checked_at",
+			   api_time(at_ms != 0 ? at_ms :
+						 hq_wall_ms() - (hq_mono_ms() - h->started_ms)));
 	json_decref(kept);
 	return code != NULL;
 }

@@ -2,6 +2,7 @@
 owner, and move the chain's clock. test_altered_columns.py alters all columns of the sample."""
 
 import datetime
+import os
 
 import pytest
 
@@ -29,6 +30,8 @@ class NightlyProof(DatedCase):
         cls.day = datetime.date.fromisoformat(cls.first_day)
         for setting in ("finance_interval_s = 1", "full_proof_days = 2", "proof_hour = 3"):
             cls.chain.restart_with(cls.chain.hq(), setting)
+        wait_until(lambda: os.path.exists(f"{cls.chain.hq()['data']}/last-full-check.json"),
+                   what="a chain without a result is proved at once, which")
 
     def trade(self):
         """A membership, a refund onto the card, a coupon and a merge."""
