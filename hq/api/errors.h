@@ -253,9 +253,9 @@ struct http_request;
 	  "该账户的余额与流水不符。请系统管理员运行 tribctl books check --full。", \
 	  "This account's value does not fit its entries. Ask the sysadmin to run tribctl books check --full.") \
 	X(HQ_ERROR_VALUE_WITHOUT_CARD, 409, "value_without_card", \
-	  "该会员没有可用的卡，删除资料后将无法再找到其余额。请先通过退卡销户退还余额，或为其补发一张卡。", \
+	  "该会员没有可用的卡，删除资料后将无法再找到其余额。请先办理退卡销户并等财务付款，或为其补发一张卡。", \
 	  "This member has no card that works, so nobody could find their value after the erasure. " \
-	  "Pay it out by closing the account, or give them a card.") \
+	  "Close the account and wait until finance has paid, or give them a card.") \
 	/* Regions */ \
 	X(HQ_ERROR_RELAY_ENROLLED, 409, "already_enrolled", \
 	  "该区域已有中继入网，不能再加入第二个。如需更换，请执行 tribctl region replace。", \

@@ -145,7 +145,9 @@ paths:
       operationId: forgetMember
       tags: [Cards]
       summary: Forget a member in the whole chain, with all merged accounts; money and cards stay
-      description: Refused as `value_without_card` while an account has value, and is closed or has no card.
+      description: >-
+        Refused as `value_without_card` while an account is closed or has no card, and has value or waits for
+        finance to pay it.
       x-title: [删除会员资料, Erase the member]
       x-rights: [change_cards]
       x-handler: call_forget_member

@@ -272,7 +272,8 @@ def erase(s, m, _):
     hashes = s.case.chain.sql("SELECT encode(phone, 'hex') FROM trib.member_change"
                               f" WHERE account = ANY (trib.kin('{as_uuid(m.account)}')) AND length(phone) > 0")
     code = refusal(s.case.hq, f"accounts/{s.random.choice(m.kin)}/member/forget", **WHY)
-    is_out_of_reach = has_value(s, m) and not any(card.number for card in m.cards)
+    is_owed = any(row["account"] in m.kin for row in s.case.debts())
+    is_out_of_reach = (has_value(s, m) or is_owed) and (m.is_closed or not any(card.number for card in m.cards))
     expect("the erasure's refusal", code, "value_without_card" if is_out_of_reach else None)
     if code:
         s.note(code)

@@ -281,17 +281,20 @@ class Closing(RenewalCase):
         self.assertEqual(self.call("POST", "/v1/crm/member-searches", {"phone": member["phone"]},
                                    token=self.crm_token())[1]["items"], [])
 
-    def test_a_member_without_a_card_is_erased_only_after_the_closing(self):
+    def test_a_member_without_a_card_is_erased_only_after_finance_has_paid_the_closing(self):
         member = self.chain.till(A, "POST", "/v1/cards", {"pin": PIN, "member": {
             "name": "王小明", "phone": self.new_phone(), "consent": {"text": CONSENT["text"]}}})[2]
         self.till("/v1/top-ups", {"account": member["account"], "paid": 500, "tender": "cash"})
         self.chain.wait_booked()
         wait_until(lambda: self.at_hq(member, "/member")["member"])
 
-        refusal = self.at_hq(member, "/member/forget", reason="a test")
+        refusals = [self.at_hq(member, "/member/forget", reason="a test")]
         self.close(member, 500)
+        refusals += [self.at_hq(member, "/member/forget", reason="a test")]
+        (owed,), = self.chain.sql(f"SELECT id FROM trib.hq_payout WHERE account = '{as_uuid(member['account'])}'")
+        self.approvers.run("lin", "refund", "pay-by-hand", owed, *WHY)
 
-        self.assertEqual(refusal["error"]["code"], "value_without_card")
+        self.assertEqual([refusal["error"]["code"] for refusal in refusals], ["value_without_card"] * 2)
         self.assertTrue(self.at_hq(member, "/member/forget", reason="a test")["forgotten"])
 
     def test_hq_pays_what_online_has_issued_and_the_gateway_then_pays_nothing(self):
