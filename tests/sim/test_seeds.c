@@ -83,6 +83,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		85342166454, /* HQ recalled value from a store whose entries it held back */
 		98823614838, /* in the model, a refused retry undid the new opening of a card */
 		9608586, /* a host was replaced before its relay had reported it as offline */
+		27010809300, /* an operator went on without a host whose relay was replaced */
 	};
 	(void)state;
 

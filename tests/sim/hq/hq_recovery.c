@@ -247,8 +247,11 @@ static struct recovery_step next_step(struct hq *h)
 	if (step.kind == RECOVERY_DO_MOVE_BACK) /* the simulator merges no accounts */
 		step.kind = RECOVERY_WAIT;
 	mutant_impatience(h);
+	/* MD9 No relay has an offline host's entries if it was restored too, or if it was replaced and an
+	 * operator goes on without that host. */
 	for (uint32_t i = 0; i < h->t->n_streams && was_asking; i++) {
-		if (h->recovery->state == RECOVERY_VERIFIED && h->w->faults.has_restored_relays)
+		if (h->recovery->state == RECOVERY_VERIFIED &&
+		    (h->w->faults.has_restored_relays || h->w->faults.has_gone_on))
 			hq_unverify_lost(h, i);
 	}
 	if (was_restored && h->recovery->state == RECOVERY_VERIFIED)
