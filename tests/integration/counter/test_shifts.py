@@ -201,7 +201,7 @@ class Shifts(ShiftsCase):
 
             self.assertNotEqual(status, 0, change)
             self.assertRegex(output, f'"check": ?"{check}"')
-        with self.chain.locked("trib.account_sum"):  # so the next entries are booked, but not summed
+        with self.chain.locked("trib.account_sum", "SHARE"):  # so the next entries are booked, but not summed
             lane.open_shift()
             lane.expect(201, "POST sales", self.sale(self.card(), ("cash", 1259)))
             self.chain.wait_booked()

@@ -371,7 +371,7 @@ class Hosts(StockCase):
             self.chain.sql(f"UPDATE trib.stock_{table} SET {change.format('-')} WHERE {rows}")
 
             self.assertRegex(output, f'"check": ?"stock_{check}"')
-        with self.chain.locked("trib.account_sum"):  # so the next entries are booked, but not summed
+        with self.chain.locked("trib.account_sum", "SHARE"):  # so the next entries are booked, but not summed
             self.sell(self.member(), BAD=1)
             self.chain.wait_booked()
             self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)

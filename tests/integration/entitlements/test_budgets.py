@@ -237,7 +237,7 @@ class OneHost(BudgetsCase):
 
             self.assertNotEqual(status, 0, change)
             self.assertRegex(output, f'"check": ?"{check}"')
-        with self.chain.locked("trib.account_sum"):  # so the next sale is booked, but not summed
+        with self.chain.locked("trib.account_sum", "SHARE"):  # so the next sale is booked, but not summed
             self.buy(self.host)
             self.wait_for(self.host)
             self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])

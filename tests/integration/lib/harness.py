@@ -345,11 +345,11 @@ class Chain(cluster.Chain):
         self._save()
 
     @contextlib.contextmanager
-    def locked(self, table):
-        """Meanwhile nobody can read the table."""
+    def locked(self, table, mode="ACCESS EXCLUSIVE"):
+        """Meanwhile nobody can read the table. In the mode SHARE, nobody can write it."""
         with subprocess.Popen([pick_psql(), "-XAtq", "-d", self.hq()["postgres"]], stdin=subprocess.PIPE,
                               stdout=subprocess.PIPE, text=True) as session:
-            print(f"BEGIN; LOCK {table}; SELECT 1;", file=session.stdin, flush=True)
+            print(f"BEGIN; LOCK {table} IN {mode} MODE; SELECT 1;", file=session.stdin, flush=True)
             session.stdout.readline()
             yield
 
