@@ -368,7 +368,12 @@ BEGIN
 				UPDATE crm.refund SET due_at = free_at WHERE id = r.id;
 				CONTINUE;
 			END IF;
-			r.amount := crm.amount_due(r, p);
+			BEGIN
+				r.amount := crm.amount_due(r, p);
+			EXCEPTION WHEN SQLSTATE 'TB012' OR SQLSTATE 'TB013' OR SQLSTATE 'TB014' THEN
+				PERFORM crm.end_refund_step(to_jsonb(r), 'failed', 'archive_unavailable', at);
+				CONTINUE;
+			END;
 			IF r.amount IS NULL THEN
 				UPDATE crm.refund
 				SET state = 'invalid', reason = 'not_due', step = NULL, due_at = NULL

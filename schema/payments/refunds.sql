@@ -58,7 +58,13 @@ CREATE OR REPLACE VIEW trib.refund AS
 	FROM (
 		SELECT r.id, r.created_at,
 			CASE WHEN r.kind = 'void' AND r.store IS NULL THEN 'check' ELSE r.kind END AS kind,
-			r.store, NULL::uuid AS account, r.gateway AS tender, r.amount, r.state, r.reason,
+			r.store, NULL::uuid AS account, r.gateway AS tender, r.amount, r.state,
+			CASE
+				-- SP13 These are not held, but finance may have paid them by hand.
+				WHEN r.state IN ('invalid', 'abnormal') AND r.reason <> 'not_due'
+					AND r.created_at < (SELECT machine_restored_at FROM trib.chain) THEN 'may_be_paid'
+				ELSE r.reason
+			END AS reason,
 			r.payment AS payment_ref, r.number, r.txn, r.receipt, r.decided_by, r.note,
 			true AS is_by_gateway, crm.needs_finance(r.state, r.failures) AS is_waiting,
 			crm.refund_actions(r, now()) AS actions, ARRAY[r.payment] AS bill_keys

@@ -84,7 +84,7 @@ function Billed({ of: { bill_refunds: lines, bills_until: until, reason } }) {
 
 const Named = row => html`<li>
   ${[nameOf(row), money(row.amount), word('tender', row.tender)].join(' · ')}${' '}${freeText(row.payment_ref)}
-  ${row.state === 'held' && html`<div><b>${word('refund_reason', row.reason)}</b></div>`}
+  ${(row.state === 'held' || row.reason === 'may_be_paid') && html`<div><b>${word('refund_reason', row.reason)}</b></div>`}
   <div><${Billed} of=${row} /></div>
 </li>`
 

@@ -336,6 +336,27 @@ class ToPayers(RowsCase):
                 self.end_step("unknown")
                 self.assert_row("crm.refund", state="held", reason="machine_restored")
 
+    def test_sp13_a_refund_that_only_finance_can_pay_says_that_it_may_be_paid(self):
+        for state in ("invalid", "abnormal"):
+            with self.case(state):
+                self.add(state, None, reason="x", created_at=at(-1))
+                self.assert_row("trib.refund", reason="x")
+
+                self.rows("UPDATE trib.chain SET machine_restored_at = {}", NOON)
+
+                self.assert_row("trib.refund", reason="may_be_paid")
+
+    def test_a_refund_whose_entry_the_archive_lacks_fails_alone(self):
+        self.add_payout()
+        self.add(id="RF2")
+        self.rows("CREATE OR REPLACE FUNCTION crm.amount_due(r crm.refund, p crm.payment) RETURNS bigint"
+                  " LANGUAGE plpgsql AS $$ BEGIN RAISE USING ERRCODE = 'TB014'; END $$")
+
+        self.assertEqual(self.due(), ["query"])
+
+        self.assertEqual(self.rows("SELECT failures, reason FROM crm.refund WHERE id <> 'RF2'"),
+                         [(1, "archive_unavailable")])
+
     def test_sp14_an_altered_row_requests_only_what_its_entry_pays_out(self):
         other = NUMBER.replace("A", "B")
         for change, amounts in (("amount = 999", [400]), ("id = 'RF2'", []), (f"payment = '{other}'", []),
