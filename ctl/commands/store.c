@@ -428,14 +428,22 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 
 static json_t *flags(const struct args *args)
 {
-	return json_pack("{s:b, s:b, s:o*}", "yes", args_has(args, "yes"), "release",
-			 args_has(args, "release"), "give_up_queued",
-			 args_has(args, "give-up-queued") ? json_true() : NULL);
+	return json_pack("{s:b, s:b}", "yes", args_has(args, "yes"), "release",
+			 args_has(args, "release"));
+}
+
+/* A stolen host is revoked whatever it has queued. */
+static json_t *flags_with_queue(const struct args *args)
+{
+	json_t *body = flags(args);
+
+	json_object_set_new(body, "give_up_queued", json_boolean(args_has(args, "give-up-queued")));
+	return body;
 }
 
 static int store_replace(struct ctl *ctl, const struct args *args)
 {
-	json_t *body = flags(args);
+	json_t *body = flags_with_queue(args);
 
 	if (is_stolen(args))
 		json_object_set_new(body, "stolen", json_true());
@@ -450,7 +458,7 @@ static int store_accept(struct ctl *ctl, const struct args *args)
 
 static int store_close(struct ctl *ctl, const struct args *args)
 {
-	json_t *body = flags(args);
+	json_t *body = flags_with_queue(args);
 
 	if (args_has(args, "home"))
 		json_object_set_new(body, "home", json_string(args_value(args, "home")));
