@@ -20,6 +20,7 @@ CREATE TABLE trib.chain (
 	-- certificate in hex, with the last of its entries that the backup has.
 	lost_hosts jsonb NOT NULL DEFAULT '{}',
 	stolen_relays jsonb NOT NULL DEFAULT '{}', -- by their CURVE keys; see hq/io/relays/stolen_relays.h
+	reported_witness text,         -- trib.witness() when the last exception `books_restored` was opened
 	machine_restored_at timestamptz, -- when HQ's machine was last restored from a backup (SP13)
 	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
 	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here

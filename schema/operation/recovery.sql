@@ -83,7 +83,7 @@ $$;
 
 -- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those
 -- whose down logs may be longer than HQ's copy, and `pruned` has their `pruned_seq` (MD22). If `epoch` is new, it also
--- skips numbers and opens the exception `books_restored`, once for each recovery.
+-- skips numbers and opens the exception `books_restored`, once for each restore.
 CREATE OR REPLACE FUNCTION trib.save_recovery(
 	epoch integer, restored boolean, allowed integer, holders integer[], pruned bigint[]
 )
@@ -91,7 +91,10 @@ RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	was integer := (SELECT hq_epoch FROM trib.chain);
-	was_restored boolean := (SELECT is_restored FROM trib.chain);
+	-- A region that returns after `books resume --give-up` begins another recovery of the same restore.
+	is_other_restore boolean := (
+		SELECT NOT is_restored AND reported_witness IS DISTINCT FROM trib.witness() FROM trib.chain
+	);
 	codes bigint;
 BEGIN
 	UPDATE trib.chain
@@ -104,7 +107,8 @@ BEGIN
 	IF epoch <= was THEN
 		RETURN;
 	END IF;
-	UPDATE trib.chain SET hq_epoch = epoch, roster_version = (epoch - 1)::bigint << 32;
+	UPDATE trib.chain
+	SET hq_epoch = epoch, roster_version = (epoch - 1)::bigint << 32, reported_witness = trib.witness();
 	codes := trib.skip_numbers(epoch - was);
 	PERFORM trib.end_open_decisions();
 
@@ -126,7 +130,7 @@ BEGIN
 				WHERE name NOT LIKE 'host.%'
 			)
 		)
-	WHERE NOT was_restored
+	WHERE is_other_restore
 		OR NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'books_restored' AND state = 'open');
 END
 $$;

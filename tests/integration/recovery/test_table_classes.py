@@ -34,17 +34,20 @@ class TableClasses(RowsCase):
 
     def test_the_runbooks_name_each_lost_subject(self):
         words = json.loads(read("api/words.json"))
-        for runbook, kind, of_host in (("restored-database", "lost_subject", False), ("lost-host", "unread_data", True)):
+        lists = (("restored-database", "lost_subject", False), ("lost-host", "unread_data", True))
+        for runbook, kind, of_host in lists:
             for language, suffix in enumerate((".zh-CN", "")):
                 lines = re.findall(r"(?m)^[*|] ([^|\n]*)", read(f"docs/runbooks/{runbook}{suffix}.md"))
 
                 self.assertEqual([subject for subject in self.subjects(of_host)
                                   if not any(words[kind][subject][language] in line for line in lines)], [])
 
-    def test_each_recovery_opens_one_exception_with_the_lost_subjects(self):
+    def test_each_restore_opens_one_exception_with_the_lost_subjects(self):
         self.recover(2)
+        self.recover(2, is_restored=False)
         self.recover(3)
         self.recover(3, is_restored=False)
+        self.rows("CLUSTER trib.chain USING chain_pkey")  # which changes the witness, as a restore does
 
         self.recover(4)
 
