@@ -70,6 +70,7 @@ class Events:
             (ago(2, "11:40"), self.cancel_package),
             (ago(2, "11:45"), self.transfer_package),
             (ago(2, "11:50"), self.refund_by_support),
+            (ago(2, "11:55"), self.close_account),
             (ago(2, "19:40"), self.change_prices),
             (ago(1, "13:35"), functools.partial(self.lose_order, "0201", self.overcharged)),
             (ago(1, "18:20"), self.use_blocked_card),
@@ -237,6 +238,20 @@ class Events:
         self.staff.run(APPROVER, "proposal", "approve", str(proposal["id"]))
         member["balance"] += proposal["to_balance"]
         member["points"] += proposal["points_change"]
+
+    def close_account(self):
+        """A visitor has bought a card, and wants the money back. Finance has yet to pay it."""
+        till = self.tills["0102"]
+        visitor = {**self.traveller, "card_no": "886699999002", "name": tr("Leo Qian", "钱亮"), "phone": "19999999002",
+                   "balance": 0, "points": 0}
+        till.open_card(visitor)
+        till.top_up(visitor, 10000, "cash")
+        wait_for(self.chain.is_booked, "HQ has not booked all entries", "总部仍有流水未入账")
+        account = self.staff.run(SUPPORT, "account", "show", "--card-file", "FILE",
+                                 file=visitor["card_no"].encode())["account"]
+        answer = self.staff.run(SUPPORT, "account", "close", account, "--cause", "customer", "--expected-amount",
+                                "10000fen", "--to", "bank_card", reason=("Bought by mistake", "顾客误办，要求退卡"))
+        self.staff.run(APPROVER, "proposal", "approve", str(answer.get("proposal", answer)["id"]))
 
     def top_up_in_cash(self):
         self.undecided["has_left"] = True  # or else a visit could spend the money before the cancel
