@@ -56,7 +56,7 @@ def reason_of(table, column):
 
 
 @pytest.mark.extended
-@unittest.skipUnless(WANTED, "a large run: set TRIB_ALTERED_COLUMNS=.")
+@unittest.skipUnless(WANTED, "TRIB_ALTERED_COLUMNS is not set")
 class AlteredColumns(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -48,6 +48,16 @@ class NightlyProof(DatedCase):
         self.chain.wait_at_rest(self.a, with_reports=True)
         wait_until(lambda: not self.chain.sql(AT_REST))
 
+    def stop_at_rest(self):
+        """Stop HQ until the test ends. Its workers would write an altered row again when one more entry arrives."""
+        self.chain.kill(self.chain.hq())
+        while self.chain.sql(AT_REST):
+            self.chain.start(self.chain.hq())
+            self.settle()
+            self.chain.kill(self.chain.hq())
+        self.addCleanup(self.settle)
+        self.addCleanup(self.chain.start, self.chain.hq())
+
     def last(self):
         return self.at_hq("GET", "books/checks")["last"]
 
@@ -82,6 +92,7 @@ class NightlyProof(DatedCase):
 
     def test_the_full_proof_reports_what_reports_and_statements_read(self):
         self.trade()
+        self.stop_at_rest()
 
         for table, column in (("report_sum", "n2"), ("account_sum", "spend"), ("account_sum", "account"),
                               ("slot_total", "amount"), ("membership_period", "paid_days"), ("put_back", "fen"),

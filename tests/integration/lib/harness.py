@@ -342,6 +342,7 @@ class Chain(cluster.Chain):
     def pair_again(self, host):
         """A host that continues from an old copy has no lanes."""
         host["token"] = self._pair_lane(host, "--lane", "1", "--manager")
+        self.state["stores"] = [host if s["name"] == host["name"] else s for s in self.stores()]
         self._save()
 
     @contextlib.contextmanager

@@ -147,7 +147,7 @@ class Damaged(ClonesCase):
 
         self.accept(self.wait_stopped(self.host, "journal_salvage_needs_operator"))
 
-        self.wait_incarnation(self.host, 2, keeps_lanes=True)
+        self.wait_incarnation(self.host, 2)  # a lost commit may have revoked a lane
         self.assertEqual((self.evidence()["is_end_unknown"], self.of_card(self.old)), (True, 1050))
         self.assertIn("lanes", self.evidence()["unread"])
         self.prove("journal_damaged")
