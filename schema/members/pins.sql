@@ -284,9 +284,9 @@ BEGIN
 END
 $$;
 
--- Lets a damaged or restored host fetch value again for the queued orders that are not booked. The incarnation that ends
--- may have got their grants without using them. HQ cannot verify that, so it does this only once for an order (SF3), and
--- only if trib.order_key has all of the store's booked orders.
+-- Lets a damaged or restored host fetch value again for the queued orders that are not booked. The incarnation that
+-- ends may have got their grants without using them. HQ cannot verify that, so it does this only once for an order
+-- (SF3), and only if trib.order_key has all of the store's booked orders.
 CREATE OR REPLACE FUNCTION trib.renew_queued_pins(node integer) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE trib.queued_pin q

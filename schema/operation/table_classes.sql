@@ -27,12 +27,12 @@ CREATE OR REPLACE VIEW trib.table_class AS
 			bill_sum, open_bill_cache, day_difference, saved_liability
 		}'),
 		('trib', 'working', NULL, '{
-			schema_migration, kept_grant, writer, upgrade_due, chain, kind, total_kind, ledger_account, quota, packing,
-			pool_expiry, facts_due, late_order, redo, card_redo, card_recovered, swept, debt_sent,
-			watermark, resumed, backup, failover, standby, replica_heartbeat, reported_status, status_time,
-			claim, availability, incarnation_request, display_name, tier_top_up, account_known, tier_review,
-			tier_review_due, tier_review_postponed, tier_correction, quota_cursor, quota_day, away,
-			away_lot, member_due, member_found, second_opening, pin_added, card_notified, card_due,
+			schema_migration, kept_grant, writer, upgrade_due, chain, kind, total_kind, ledger_account,
+			quota, packing, pool_expiry, facts_due, late_order, redo, card_redo, card_recovered, swept,
+			debt_sent, watermark, resumed, backup, failover, standby, replica_heartbeat, reported_status,
+			status_time, claim, availability, incarnation_request, display_name, tier_top_up, account_known,
+			tier_review, tier_review_due, tier_review_postponed, tier_correction, quota_cursor, quota_day,
+			away, away_lot, member_due, member_found, second_opening, pin_added, card_notified, card_due,
 			refill_due, refill_cursor, archive, archive_copy
 		}'),
 		('trib', 'kept_outside', NULL, '{

@@ -62,7 +62,8 @@ CREATE OR REPLACE VIEW trib.refund AS
 			CASE
 				-- SP13 These are not held, but finance may have paid them by hand.
 				WHEN r.state IN ('invalid', 'abnormal') AND r.reason <> 'not_due'
-					AND r.created_at < (SELECT machine_restored_at FROM trib.chain) THEN 'may_be_paid'
+					AND r.created_at < (SELECT machine_restored_at FROM trib.chain)
+					THEN 'may_be_paid'
 				ELSE r.reason
 			END AS reason,
 			r.payment AS payment_ref, r.number, r.txn, r.receipt, r.decided_by, r.note,

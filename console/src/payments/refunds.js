@@ -82,9 +82,11 @@ function Billed({ of: { bill_refunds: lines, bills_until: until, reason } }) {
   return [extent, ...lines.map(billedInWords)].map(text => html`<small>${freeText(text)}</small>`)
 }
 
+const needsWarning = ({ state, reason }) => state === 'held' || reason === 'may_be_paid'
+
 const Named = row => html`<li>
   ${[nameOf(row), money(row.amount), word('tender', row.tender)].join(' · ')}${' '}${freeText(row.payment_ref)}
-  ${(row.state === 'held' || row.reason === 'may_be_paid') && html`<div><b>${word('refund_reason', row.reason)}</b></div>`}
+  ${needsWarning(row) && html`<div><b>${word('refund_reason', row.reason)}</b></div>`}
   <div><${Billed} of=${row} /></div>
 </li>`
 

@@ -190,5 +190,7 @@ WHERE (
 	AND EXISTS (SELECT FROM trib.member_change WHERE account = trib.root(@account::uuid))
 	AND (
 		trib.worth(@account::uuid) > 0
-		OR EXISTS (SELECT FROM trib.hq_payout WHERE account = ANY (trib.kin(@account::uuid)) AND decided_by IS NULL)
+		OR EXISTS (
+			SELECT FROM trib.hq_payout WHERE account = ANY (trib.kin(@account::uuid)) AND decided_by IS NULL
+		)
 	);

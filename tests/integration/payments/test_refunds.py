@@ -319,8 +319,8 @@ class Refunds(RefundCase):
         self.addCleanup(self.chain.sql, f"DELETE FROM crm.payment {row}")
         self.chain.wait_at_rest()
 
-        self.chain.sql("UPDATE crm.payment SET node = NULL, account = gen_random_uuid(), state = 'paid', step = 'credit',"
-                       f" due_at = created_at {row}")
+        self.chain.sql("UPDATE crm.payment SET node = NULL, account = gen_random_uuid(), state = 'paid',"
+                       f" step = 'credit', due_at = created_at {row}")
 
         self.assertEqual(wait_until(lambda: self.chain.sql(f"SELECT reason FROM crm.payment {row} AND failures > 0")),
                          [["other_order"]])
