@@ -51,6 +51,21 @@ class Payments(PaymentCase):
         wait_until(lambda: self.payment(unpaid)["state"] != "paid")
         self.assertEqual((self.payment(unpaid)["state"], self.principal(member)), ("created", 10000))
 
+    def test_a_row_cannot_have_a_store_payment_credited_or_a_renewal_under_another_order(self):
+        stem = "R" + "a" * 20 + "20270101"
+        rows = (("SP" + "0" * 27, "NULL", "NULL"), (f"{stem}0", f"'{stem}'", "NULL"), (f"{stem}1", f"'{stem}2'", "'p'"),
+                (f"{stem}2", f"'{stem}01'", "'p'"), (f"{stem}3", "'again'", "'p'"))
+        made_up = f"FROM crm.payment WHERE number IN {tuple(number for number, _, _ in rows)}"
+        self.addCleanup(self.chain.sql, f"DELETE {made_up}")
+
+        for number, order_no, plan in rows:
+            self.chain.sql("INSERT INTO crm.payment (number, order_no, plan, account, gateway, amount, created_at,"
+                           f" due_at, state, step) VALUES ('{number}', {order_no}, {plan}, gen_random_uuid(), 'wechat',"
+                           " 100, now(), now(), 'paid', 'credit')")
+
+        wait_until(lambda: not self.chain.sql(f"SELECT 1 {made_up} AND step = 'credit' AND failures = 0"))
+        self.assertEqual(self.chain.sql(f"SELECT reason {made_up}"), [["other_order"]] * len(rows))
+
     def test_a_top_up_shows_its_bonus_first_and_pays_in_a_store_while_online_is_down(self):
         member, visitor = self.visit()
         offers = visitor.get(visitor.get("/").link("Top up"))

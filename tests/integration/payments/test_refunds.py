@@ -313,18 +313,6 @@ class Refunds(RefundCase):
         self.assertEqual((abnormal["actions"], held["reason"]), (["pay_by_hand", "decline"], "CLOSED"))
         self.assertEqual((self.kept(payment), self.requests(payment)), (0, 4))
 
-    def test_the_databases_owner_cannot_have_a_store_payment_credited_to_a_card(self):
-        number = self.sold()["payment_ref"]
-        row = f"WHERE number = '{number}'"
-        self.addCleanup(self.chain.sql, f"DELETE FROM crm.payment {row}")
-        self.chain.wait_at_rest()
-
-        self.chain.sql("UPDATE crm.payment SET node = NULL, account = gen_random_uuid(), state = 'paid',"
-                       f" step = 'credit', due_at = created_at {row}")
-
-        self.assertEqual(wait_until(lambda: self.chain.sql(f"SELECT reason FROM crm.payment {row} AND failures > 0")),
-                         [["other_order"]])
-
     def test_sp14_a_paid_refund_whose_row_gets_the_next_number_is_not_paid_again(self):
         payment = self.sold("alipay")
         self.refund(payment, amount=3000)
