@@ -421,7 +421,7 @@ class Failures(ShiftsCase):
         card, lane = self.card(), self.lane()
         opened = lane.open_shift(100)
         lane.expect(201, "POST sales", self.sale(card, ("cash", 1259)))
-        self.chain.wait_at_rest()
+        self.chain.wait_at_rest(with_reports=True)
         self.chain.cut(self.host, "reset")
         lane.expect(201, "POST sales", self.sale(card, ("cash", 505)))
 

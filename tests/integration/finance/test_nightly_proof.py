@@ -1,6 +1,7 @@
 """HQ proves the books each night, reports a failure, and computes wrong sums again. The tests act as the database's
 owner, and move the chain's clock. test_altered_columns.py alters all columns of the sample."""
 
+import contextlib
 import datetime
 import os
 
@@ -48,15 +49,19 @@ class NightlyProof(DatedCase):
         self.chain.wait_at_rest(self.a, with_reports=True)
         wait_until(lambda: not self.chain.sql(AT_REST))
 
-    def stop_at_rest(self):
-        """Stop HQ until the test ends. Its workers would write an altered row again when one more entry arrives."""
+    @contextlib.contextmanager
+    def stopped_at_rest(self):
+        """Meanwhile HQ is stopped. Its workers would write an altered row again when one more entry arrives."""
         self.chain.kill(self.chain.hq())
         while self.chain.sql(AT_REST):
             self.chain.start(self.chain.hq())
             self.settle()
             self.chain.kill(self.chain.hq())
-        self.addCleanup(self.settle)
-        self.addCleanup(self.chain.start, self.chain.hq())
+        try:
+            yield
+        finally:
+            self.chain.start(self.chain.hq())
+            self.settle()
 
     def last(self):
         return self.at_hq("GET", "books/checks")["last"]
@@ -92,15 +97,15 @@ class NightlyProof(DatedCase):
 
     def test_the_full_proof_reports_what_reports_and_statements_read(self):
         self.trade()
-        self.stop_at_rest()
+        columns = (("report_sum", "n2"), ("account_sum", "spend"), ("account_sum", "account"), ("slot_total", "amount"),
+                   ("membership_period", "paid_days"), ("put_back", "fen"), ("coupon", "account"),
+                   ("account_merge", "stays"), ("card_decision", "by"), ("saved_member", "balance"))
 
-        for table, column in (("report_sum", "n2"), ("account_sum", "spend"), ("account_sum", "account"),
-                              ("slot_total", "amount"), ("membership_period", "paid_days"), ("put_back", "fen"),
-                              ("coupon", "account"), ("account_merge", "stays"), ("card_decision", "by"),
-                              ("saved_member", "balance")):
-            with self.subTest(table=table, column=column), altered(self.chain, f"trib.{table}", column) as is_altered:
-                self.assertTrue(is_altered)
-                self.assertIn(table, full_proof(self.chain))
+        with self.stopped_at_rest():
+            for table, column in columns:
+                with self.subTest(table=table, column=column), altered(self.chain, f"trib.{table}", column) as is_done:
+                    self.assertTrue(is_done)
+                    self.assertIn(table, full_proof(self.chain))
 
     def test_a_night_finds_wrong_sums_and_computes_them_again(self):
         self.trade()
