@@ -1,7 +1,8 @@
 """the daily proof and the full one, at 1 and at 10 million entries, and the errors that each must find
 
 Each store adds 10,000 entries, with HQ's grants. 30 % of its sales spend the value of any earlier store. The down logs
-are packed, and hold only the grants. The new day has 100,000 entries, of new stores.
+are packed, and hold only the grants. The new day has 100,000 entries, of new stores. The reports' worker needs about
+ten minutes for each million entries, before the proofs begin.
 
 TRIB_BENCH_SIZE=100,1000 chooses the numbers of stores. TRIB_BENCH_OTHER names the trib-hq of another build, which then
 proves the same books. TRIB_BENCH_BOOKS names a folder that keeps the books for the next run."""
@@ -12,7 +13,7 @@ import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor, wait
 
-from bench import BenchError, Result, say
+from bench import BenchError, Result, say, wait_until
 from hq_alone import HqAlone
 
 ENTRIES = 8_500  # of each store's own journal
@@ -51,6 +52,15 @@ class Proofs:
             self.hq.feed(self.hq.write_journals(n, ENTRIES, 100, FIRST + self.stores, pool=pool))
             self.stores += n
             say(f"proof: {self.stores:,} stores are booked")
+
+    def sum_reports(self):
+        """The full proof compares only the sums that the reports' worker has reached."""
+        self.hq.start()
+        try:
+            if not wait_until(lambda: not self.hq.sql("SELECT 1 FROM trib.report_backlog LIMIT 1"), 4 * 3600, every=2):
+                raise BenchError("the reports' worker does not catch up")
+        finally:
+            self.hq.stop()
 
     def start(self, task, program=None):
         """Start a proof as trib-hq does."""
@@ -98,14 +108,28 @@ class Proofs:
         finally:
             self.hq.sql(*errors)
 
+    def swap_states(self):
+        for old, new in (("proof.db", "swapped.db"), ("other.db", "proof.db"), ("swapped.db", "other.db")):
+            with contextlib.suppress(FileNotFoundError):
+                os.rename(f"{self.hq.data}/{old}", f"{self.hq.data}/{new}")
+
+    def compare(self, what, task):
+        """Run a proof, after the other build has run it with a saved state of its own. Returns its result."""
+        other = os.environ.get("TRIB_BENCH_OTHER")
+        if not other:
+            return self.measure(what, task)
+        self.swap_states()
+        before = self.measure(f"{what} of the other build", task, program=other)
+        self.swap_states()
+        got = self.measure(what, task)
+        for name, key in (("time", "seconds"), ("memory", "MB")):
+            self.result.target(f"{name} of {what} at {got['entries']:,} entries", got[key] / before[key],
+                               " of the other build's", 1.5, 1.5)
+        return got
+
     def measure_full(self):
         """Returns the megabytes of the full proof."""
-        other = os.environ.get("TRIB_BENCH_OTHER")
-        before = self.measure("--full of the other build", "full", program=other) if other else None
-        got = self.measure("--full", "full")
-        if before:
-            self.result.target(f"time at {got['entries']:,} entries", got["seconds"] / before["seconds"],
-                               " of the other build's", 1.5, 1.5)
+        got = self.compare("--full", "full")
         self.result.row("", "the size of proof.db", "", "", "", os.path.getsize(f"{self.hq.data}/proof.db") / 1e6)
         self.result.row("", f"{float(self.hq.sql(CROSS_STORE_PERCENT)[0][0]):.1f} % cross-store sales", "", "", "", "")
         return got["MB"]
@@ -113,12 +137,13 @@ class Proofs:
     def measure_size(self, stores, day):
         """Returns the megabytes of the full proof."""
         self.book(stores)
+        self.sum_reports()
         self.hq.sql("VACUUM ANALYZE")
         megabytes = self.measure_full()
         self.kill_halfway()
         self.measure_continued("--full continues after a kill halfway")
         self.book(self.stores + day)
-        self.measure("daily", "daily")
+        self.compare("daily", "daily")
         with self.seeded(FEN.format(FIRST)):
             self.measure("daily finds a fen in an old holding", "daily", [("holding", f"B{FIRST}")])
         self.kill_halfway()
