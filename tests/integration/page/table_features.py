@@ -160,12 +160,15 @@ def buy_package_from_balance(s, m, rule):
 
 @action(5, can_pay)
 def buy_goods(s, m, _):
-    store, amount = s.any_store(), s.random.choice([1000, 2000])
+    """A tier saves a fen or two, and so all sales less than the price of a day. Savings then never lower a refund."""
+    store, amount = s.any_store(), s.random.choice([10, 20])
     has_coupon = bool(m.coupons and s.case.rule("promotions", "ten")) and s.random.random() < 0.6
     discount = len(m.tiers(s.today)) * amount // 10 + COUPON * has_coupon
     s.case.at(store, f"accounts/{m.account}")  # the cashier looks the member up
-    body = {"lines": [{"sku": tier, "qty": 1000, "amount": amount} for tier in TIERS], "coupons": ["ten"] * has_coupon}
-    sell(s, m, store, "goods", len(TIERS) * amount - discount, body, discount=discount, has_coupon=has_coupon)
+    amounts = dict.fromkeys(TIERS, amount) | {"plain": 400 * amount}
+    body = {"lines": [{"sku": sku, "qty": 1000, "amount": fen} for sku, fen in amounts.items()],
+            "coupons": ["ten"] * has_coupon}
+    sell(s, m, store, "goods", sum(amounts.values()) - discount, body, discount=discount, has_coupon=has_coupon)
 
 
 @action(5, lambda s, m: can_pay(s, m)
