@@ -242,7 +242,8 @@ class Period:
     def end_at_once(self, later):
         """It loses the day of its refund, unless one of these later periods of its tier waits for that day's end."""
         waiting = [not p.replaces(self) for p in later if p.tier == self.tier and p.sold_on <= self.ended_on
-                   and not p.is_cancelled and (p.days_kept is None or p.ended_on > self.ended_on)]
+                   and not p.is_cancelled and (p.days_kept is None or p.ended_on > self.ended_on)
+                   and (p.given_on is None or p.given_on > self.ended_on)]
         if self.days_kept and self.last_day == self.ended_on and not any(waiting[:1]):
             self.last_day = max((x for x in self.dates() if x < self.ended_on), default=self.begins_on - DAY)
 

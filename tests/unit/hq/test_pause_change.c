@@ -1,5 +1,5 @@
 /* Tests random pauses, early returns, merges and transfers against a count of the days on which the
- * tier holds. */
+ * tier holds, and the day on which a refunded period ends. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -142,9 +142,30 @@ static void each_paid_day_is_either_served_or_refundable(void **state)
 	assert_true(n_changes > 1000);
 }
 
+static void a_period_that_was_given_away_keeps_no_refunded_one_running(void **state)
+{
+	(void)state;
+	for (int32_t given_on = START; given_on <= START + 1; given_on++) {
+		Trib__V1__MembershipFact *refunded = &w.periods[0], *next = &w.periods[1];
+
+		(void)begin(1);
+		refunded->sold_on = next->sold_on = START - 2;
+		refunded->has_days_used = next->has_given_on = 1;
+		refunded->days_used = 3;
+		refunded->refunded = (DAYS - 3) * 100;
+		refunded->ended_on = START;
+		next->given_on = given_on;
+
+		memberships_queue(&w.facts);
+
+		assert_int_equal(refunded->ends, given_on - 1);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_period_that_was_given_away_keeps_no_refunded_one_running),
 		cmocka_unit_test(each_paid_day_is_either_served_or_refundable),
 	};
 
