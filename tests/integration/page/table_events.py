@@ -369,7 +369,7 @@ def restore(case):
     case.each(lambda s: s.act(s.members, kept))
     case.rest()
     case.pay_debts()
-    before = count_kept_rows(case)
+    before, last_send_us = count_kept_rows(case), case.chain.sql("SELECT last_send_us FROM crm.sender")[0][0]
     case.chain.kill(case.chain.crm())
     case.chain.restore(dump)
     case.chain.wait_books(epoch=epoch)
@@ -377,6 +377,8 @@ def restore(case):
     case.start_crm()
     case.wait_trusted()
     case.wait_online()
+    wait_until(lambda: case.chain.sql(f"SELECT 1 FROM crm.sender WHERE last_send_us >= {last_send_us}"),
+               what="trib-crm notices lost sends, for which it pauses the campaigns, which")
     case.run_campaigns()
     case.rest()
     expect("tables that have lost rows", [x for x, count in count_kept_rows(case).items() if count < before[x]], [])
