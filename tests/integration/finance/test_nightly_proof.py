@@ -159,4 +159,6 @@ class NightlyProof(DatedCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due"))
         self.chain.sql(f"DELETE FROM trib.card_state WHERE card = {card}")
 
+        self.assertEqual(self.chain.sql(f"SELECT merged_into FROM trib.account WHERE account = {card}"
+                                        " AND merged_into IS NOT NULL"), [])
         self.assertEqual((self.balance(victim)[0], self.balance(thief)[0]), (40000, 100))
