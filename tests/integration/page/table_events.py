@@ -350,9 +350,12 @@ def change_rules(changes):
 
 
 def count_kept_rows(case):
-    """{table: its number of rows} of those tables of the database that are kept outside."""
+    """{table: its number of rows} of those tables of the database that are kept outside. A tier status that still
+    has its first number was never sent, and says the same as no row."""
     tables = case.chain.sql("SELECT name FROM trib.table_class WHERE class = 'kept_outside' AND name NOT LIKE 'host.%'")
-    query = " UNION ALL ".join(f"SELECT '{table}', count(*) FROM {table}" for table, in tables)
+    conditions = {"trib.tier_status": "tier_no > 0"}
+    query = " UNION ALL ".join(f"SELECT '{table}', count(*) FROM {table} WHERE {conditions.get(table, 'true')}"
+                               for table, in tables)
     return {table: int(count) for table, count in case.chain.sql(query)}
 
 
