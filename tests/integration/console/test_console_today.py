@@ -79,8 +79,8 @@ class Today(ConsoleCase):
         self.page.click("Settings")
 
         self.assertEqual(row, [[words, row[0][1]] for words in (*FINANCE[:4], "More")])
-        self.assertEqual(tabs, (["Day close", "Shifts", "Bills", "Merchants", "Expenses", "Liability", "Custody",
-                                 "Settlement", "Vouchers", "Balances", "Books check"], ["Liability"]))
+        self.assertEqual(tabs, (["Day close", "Shifts", "Bills", "Merchants", "Refunds", "Expenses", "Liability",
+                                 "Custody", "Settlement", "Vouchers", "Balances", "Books check"], ["Liability"]))
         self.page.see("Stores and regions", "h1")
         self.assertEqual(self.page.texts("#menu-rest.open"), [])
 

@@ -113,7 +113,7 @@ class FirstMonth(unittest.TestCase):
             self.addCleanup(service.stop)
         public = f"127.0.0.1:{free_port()}"
         self.chain.add_online()
-        self.chain.add_crm(public_listen=public, public_url=f"http://{public}")
+        self.chain.add_crm(public_listen=public, public_url=f"http://{public}", private_webhooks="yes")
         self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
         self.page = open_browser(self.chain, self.addCleanup, Browser, has_users=False)
         self.counter = open_browser(self.chain, self.addCleanup, CounterPage, has_users=False)
