@@ -275,7 +275,8 @@ static bool is_followed(const Trib__V1__MembershipFacts *f, size_t i)
 
 		if (is_of_tier(next, m->membership->tier) && !is_cancelled(next) &&
 		    !(next->has_days_used && next->ended_on <= m->ended_on) &&
-		    !(next->has_given_on && next->given_on <= m->ended_on))
+		    !(next->has_given_on && next->given_on <= m->ended_on) &&
+		    !(next->is_over && next->ends <= m->ended_on))
 			return !replaces(next, m);
 	}
 	return false;

@@ -162,9 +162,27 @@ static void a_period_that_was_given_away_keeps_no_refunded_one_running(void **st
 	}
 }
 
+static void a_period_that_was_over_at_a_merge_keeps_no_refunded_one_running(void **state)
+{
+	Trib__V1__MembershipFact *refunded = &w.periods[0], *over = &w.periods[1];
+
+	(void)state;
+	(void)begin(1);
+	refunded->sold_on = over->sold_on = over->begins = over->ends = START - 2;
+	refunded->has_days_used = over->has_is_over = over->is_over = 1;
+	refunded->days_used = 3;
+	refunded->refunded = (DAYS - 3) * 100;
+	refunded->ended_on = START;
+
+	memberships_queue(&w.facts);
+
+	assert_int_equal(refunded->ends, START - 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_period_that_was_over_at_a_merge_keeps_no_refunded_one_running),
 		cmocka_unit_test(a_period_that_was_given_away_keeps_no_refunded_one_running),
 		cmocka_unit_test(each_paid_day_is_either_served_or_refundable),
 	};
