@@ -254,7 +254,8 @@ def merge(s, gone, m):
     else:
         m.name, m.phone, m.needs_proof = gone.name, gone.phone, False
     for name in ("kin", "cards", "former_phones", "points", "coupons", "sales", "periods", "subscriptions", "payments",
-                 "appointments", "tickets", "ended_sessions", "ended_passes", "joiners", "promised", "check_ins"):
+                 "appointments", "tickets", "ended_sessions", "ended_passes", "joiners", "promised", "check_ins",
+                 "refunded_for_givers"):
         setattr(m, name, getattr(m, name) + getattr(gone, name))
     m.lots.update(gone.lots)
     m.keep_refunds()
@@ -331,12 +332,16 @@ def close_store(case):
 
 
 def replace_host(case):
+    def follow(s):
+        for visit in (x for m in s.members for x in m.check_ins if x.store == STORES[1]):
+            visit.is_counted = False
+
     old = case.chain.replace(STORES[1])
     wait_until(lambda: case.hq(f"stores/{STORES[1]}/incarnations")["items"][0]["state"] == "ended")
     case.chain.kill(old)
     wait_until(lambda: case.chain.health(case.chain.store(STORES[1])).get("history") == "complete")
     case.wait_for_clocks()
-    return lambda s: None
+    return follow
 
 
 def change_rules(changes):
@@ -362,7 +367,7 @@ def count_kept_rows(case):
 def restore(case):
     """Each seed takes a step after the dump, of a kind that a restore must not lose."""
     def follow(s):
-        for m in s.members:
+        for m in s.members if has_lost_entries else []:
             m.end_pass()
 
     dump, epoch = case.chain.dump(), case.chain.state_of_books()[1]
@@ -377,6 +382,7 @@ def restore(case):
     case.chain.restore(dump)
     case.chain.wait_books(epoch=epoch)
     case.chain.wait_in_books()
+    has_lost_entries = case.chain.state_of_books()[1] > epoch
     case.start_crm()
     case.wait_trusted()
     case.wait_online()

@@ -243,7 +243,8 @@ class Period:
         """It loses the day of its refund, unless one of these later periods of its tier waits for that day's end."""
         waiting = [not p.replaces(self) for p in later if p.tier == self.tier and p.sold_on <= self.ended_on
                    and not p.is_cancelled and (p.days_kept is None or p.ended_on > self.ended_on)
-                   and (p.given_on is None or p.given_on > self.ended_on)]
+                   and (p.given_on is None or p.given_on > self.ended_on)
+                   and not (p.is_over and p.last_day <= self.ended_on)]
         if self.days_kept and self.last_day == self.ended_on and not any(waiting[:1]):
             self.last_day = max((x for x in self.dates() if x < self.ended_on), default=self.begins_on - DAY)
 
@@ -314,7 +315,14 @@ class Joiner:
     is_rewarded: bool = False
 
 
-CheckIn = collections.namedtuple("CheckIn", "store day order_no")
+@entity
+class CheckIn:
+    store: str
+    day: datetime.date
+    order_no: str
+    is_counted: bool = True  # by its store's present host
+
+
 Session = collections.namedtuple("Session", "visitor began_on step")
 
 
@@ -328,6 +336,7 @@ class Member:
         self.lots = {}
         self.points = self.coupons = 0  # a points debt is negative
         self.sales, self.periods, self.subscriptions, self.payments = [], [], [], []
+        self.refunded_for_givers = 0  # of the sales whose periods it has received; this lowers its spend
         self.appointments, self.tickets, self.check_ins = [], [], []
         self.merges = []  # (day, the periods that one of the two accounts had)
         self.awarded_until = None  # the last day of the tier `platinum`
@@ -419,7 +428,8 @@ class Member:
         return [x for thing in self.pausable(day) for x in thing.pauses if not x.is_free and x.is_unfinished(day)]
 
     def entries_left(self, store, day):
-        return int("gold" in self.tiers(day) and not any((x.store, x.day) == (store, day) for x in self.check_ins))
+        return int("gold" in self.tiers(day)
+                   and not any(x.is_counted and (x.store, x.day) == (store, day) for x in self.check_ins))
 
     def add_period(self, plan, sale, day, entry):
         """`entry` orders the sales that merged accounts have made on one day."""

@@ -145,6 +145,8 @@ class Books:
     def _count_refunded(m, sale, amount):
         if sale.buyer in m.kin:
             m.points -= sale.rest // 100 - (sale.rest - amount) // 100
+        else:
+            m.refunded_for_givers += amount
         sale.refunded += amount
 
     def _put_back(self, m, purchase, before, after, is_by_merchant, store_credit=None):
