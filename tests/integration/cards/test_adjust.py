@@ -82,7 +82,7 @@ class Adjust(RestoreCase):
         self.chain.restore(night)
         self.chain.wait_books()
         wait_until(lambda: self.balance() == (7500, 0, 20))
-        self.assertIsNone(self.approve(proposal))
+        self.assertIn("already_decided", self.approvers.run("zhao", "proposal", "approve", proposal["id"])[1])
         self.assertIsNone(self.approve(self.propose("--bonus", "1fen")))
         self.assertEqual(self.balance(), (7500, 1, 20))
         self.prove("books_restored", "audit_log_cut", loss=-500)

@@ -32,7 +32,8 @@ class HistoryCase(Cards, IncarnationsCase):
 
     def tearDown(self):
         self.chain.wait_at_rest()
-        self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
+        status, output = self.chain.tribctl_status("books", "check", "--full")
+        self.assertEqual(status, 0, output)
 
     def buy(self, card, amount, host=None):
         return self.sell(host or self.host, card, amount, tenders=[{"type": "cash", "amount": amount}])
@@ -59,8 +60,9 @@ class HistoryCase(Cards, IncarnationsCase):
 
     @contextlib.contextmanager
     def journal_hidden(self):
-        """No account finds its present entries in the journal meanwhile."""
-        self.chain.wait_at_rest()
+        """No account finds its present entries in the journal meanwhile. The reports' worker would miss those that
+        it has not summed."""
+        self.chain.wait_at_rest(with_reports=True)
         self.chain.sql("CREATE TABLE public.hidden AS SELECT store, incarnation, first_seq, account FROM trib.journal;"
                        " UPDATE trib.journal SET account = NULL")
         try:
