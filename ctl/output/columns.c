@@ -880,6 +880,7 @@ static const struct {
 	{ "refund.reason", "REASON", "原因", 0, OTHER },
 	{ "refund.number", "REFUND NO.", "退款单号", 9, OTHER },
 	{ "bill_refunds", "REFUNDS ON THE BILLS", "账单中的退款", 9, OTHER },
+	{ "refund.unlisted", "OTHER REFUNDS ON BILLS", "账单中的其他退款", 2, MONEY },
 	{ "is_listed", "IN THIS LIST", "已在本列表中", 0, OTHER },
 	{ "bills_until", "BILLS UNTIL", "账单截至", 9, OTHER },
 	{ "ids", "REFUNDS", "退款编号", 9, OTHER },

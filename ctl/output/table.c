@@ -19,8 +19,8 @@
 static bool has_codes(const char *field)
 {
 	static const char *const fields[] = {
-		"rights",        "channels",   "campaign.channels", "campaign.expiring",
-		"segment.stage", "other_tiers"
+		"rights",        "channels",    "campaign.channels", "campaign.expiring",
+		"segment.stage", "other_tiers", "refund.actions"
 	};
 
 	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++)

@@ -4,6 +4,21 @@
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
+/* A cell cannot hold a list, so a table gets the sum of the bills' refunds that are not in HQ's list. */
+static void sum_unlisted(const struct ctl *ctl, json_t *row)
+{
+	const json_t *billed = json_object_get(row, "bill_refunds");
+	json_int_t fen = 0;
+
+	if (billed == NULL || (ctl->format != FORMAT_TABLE && ctl->format != FORMAT_XLSX))
+		return;
+	for (size_t i = 0; i < json_array_size(billed); i++)
+		if (!json_is_true(json_object_get(json_array_get(billed, i), "is_listed")))
+			fen += answer_number(json_array_get(billed, i), "amount");
+	(void)json_object_del(row, "bill_refunds");
+	(void)json_object_set_new(row, "refund.unlisted", json_integer(fen));
+}
+
 static int refund_list(struct ctl *ctl, const struct args *args)
 {
 	char path[PATH_BYTES] = "/v1/refunds?limit=1000";
@@ -14,6 +29,8 @@ static int refund_list(struct ctl *ctl, const struct args *args)
 	options_add_filter(path, "store", args_value(args, "store"));
 	options_add_filter(path, "number", args_value(args, "number"));
 	r = answer_gather(ctl, path, items);
+	for (size_t i = 0; i < json_array_size(items); i++)
+		sum_unlisted(ctl, json_array_get(items, i));
 	answer_retitle_all(ctl, items, "id", "refund.id");
 	answer_retitle_all(ctl, items, "kind", "refund.kind");
 	answer_retitle_all(ctl, items, "state", "refund.state");
