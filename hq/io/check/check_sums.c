@@ -34,8 +34,8 @@ Trib__V1__Entry *check_read_entry(struct check_run *c, struct report_ref at)
 	Trib__V1__Entry *e = NULL;
 	PGresult *r;
 
-	if (!c->digests.is_prepared)
-		pg_run(c->conn, prepare_entry_sql);
+	if (!c->digests.is_prepared) /* if this fails, the call below does too */
+		PQclear(PQprepare(c->conn, "entry", entry_bytes_sql, 0, NULL));
 	c->digests.is_prepared = true;
 	snprintf(numbers[0], sizeof(numbers[0]), "%d", at.node);
 	snprintf(numbers[1], sizeof(numbers[1]), "%u", at.incarnation & INT32_MAX);

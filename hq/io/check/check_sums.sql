@@ -1,5 +1,5 @@
--- name: prepare_entry(store, incarnation, seq)
-PREPARE entry(integer, integer, bigint) AS SELECT bytes FROM trib.entry_at(@store, @incarnation, @seq)
+-- name: entry_bytes(store, incarnation, seq)
+SELECT bytes FROM trib.entry_at(@store::int4, @incarnation::int4, @seq::int8)
 
 -- name: backlog
 -- columns: store, incarnation, seq, bytes
