@@ -59,7 +59,8 @@ class Words(unittest.TestCase):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
                          "ctl/doctor/doctor_host.c", "ctl/doctor/doctor_domains.c", "ctl/commands/doctor.c",
                          "crm/io/refusals.c", "crm/io/payments/gateway_probe.c",
-                         "crm/io/payments/renewal_monitor.c", "hq/io/failover/standby.c", "hq/api/**/*doctor*.c")
+                         "crm/io/payments/renewal_monitor.c", "hq/io/failover/standby.c", "hq/api/**/*doctor*.c",
+                         "hq/api/admin/nightly_proof.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
         texts = self.read("common/io/doctor/finding_texts_*.c")
         codes = re.findall(r'\{ "([a-z_]+)",', texts)
