@@ -527,7 +527,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "数据库或归档库没有响应，或总部的磁盘已满。",
 	  "HQ's log has the cause. Remove it, and run tribctl books check.",
 	  "原因见总部的日志。排除故障后执行 tribctl books check。" },
-	{ "full_proof_overdue", "the full books check is overdue", "全量账目核对已逾期",
+	{ "proof_full_overdue", "the full books check is overdue", "全量账目核对已逾期",
 	  "It needs the archive, and free space in HQ's data folder. Only the daily check has finished.",
 	  "全量核对需要读取归档库，总部的数据目录也须有空闲空间。目前只完成了每日核对。",
 	  "Run tribctl books check --full, or Full check in the console. HQ's log has the cause of a failure.",

@@ -122,7 +122,7 @@ static const char *problem_of(const struct hqd *h, json_int_t n_differences)
 	if (is_overdue(h, CHECK_LAST_FILE, 1))
 		return "proof_overdue";
 	return is_overdue(h, CHECK_LAST_FULL_FILE, setting(h, "full_proof_days")) ?
-		       "full_proof_overdue" :
+		       "proof_full_overdue" :
 		       NULL;
 }
 

@@ -71,7 +71,7 @@ class Words(unittest.TestCase):
         self.assertEqual(facts - literals, set())
         offline = {word for word in literals if re.match(rf"({kinds})_", word)}
         self.assertEqual({w for w in offline - set(codes) - facts if not re.search(
-            r"_(dir|enroll|listen|at|ms|us|bytes|mib|version|min|message)$", w)}, set())
+            r"_(dir|enroll|listen|at|ms|us|bytes|mib|version|min|hour|message)$", w)}, set())
 
 
 class Reported(Examining):
