@@ -49,8 +49,8 @@ CREATE TABLE trib.hq_payout (
 	tender text NOT NULL,
 	amount bigint NOT NULL CHECK (amount > 0),
 	payment_ref text,              -- of the payment that a claim returns
-	seq bigint NOT NULL,           -- of its first entry
-	order_nos text[] NOT NULL,     -- of all its entries
+	seqs bigint[] NOT NULL,        -- of its entries
+	order_nos text[] NOT NULL,     -- of the same
 	created_at timestamptz NOT NULL,
 	is_held boolean NOT NULL,      -- a restore may have lost its mark as paid (SP11)
 	decided_by text,               -- the user who has marked it as paid

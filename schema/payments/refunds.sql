@@ -7,13 +7,39 @@
 --
 -- Invariants
 --   SP11 Each tender that an entry of HQ pays out is in exactly one row of trib.refund. A row that finance may have
---        paid before a restore is held.
+--        paid before a restore is held. A row is marked as paid only with the amount of its entries.
 --   SP12 Under dual approval, one user marks at most the quota `paid_by_hand` as paid. No user both stops a refund and
 --        explains its item on a bill.
 
+-- Returns what finance must pay for an entry of HQ, or nulls. A Tender has type (1), amount (2), payment_ref (3) and
+-- is_to_payer (5); see book.payouts_to_payers() for its place.
+CREATE OR REPLACE FUNCTION trib.due_by_hand(
+	kind integer, bytes bytea, OUT tender text, OUT amount bigint, OUT payment_ref text
+)
+LANGUAGE sql STABLE AS $$
+	SELECT min(t.type), sum(t.fen)::bigint, min(t.ref)
+	FROM trib.fields_of(trib.field_of(bytes, kind), CASE kind WHEN trib.kind_no('refund') THEN 6 ELSE 5 END) x
+	CROSS JOIN LATERAL (
+		SELECT trib.ascii_of(trib.field_of(x, 1)), trib.int_of(x, 2), trib.ascii_of(trib.field_of(x, 3))
+	) t(type, fen, ref)
+	WHERE t.fen > 0 AND t.type <> 'stored_value' AND trib.int_of(x, 5) = 0
+$$;
+
+-- Returns whether a row's amount is what its entries pay out to its account.
+CREATE OR REPLACE FUNCTION trib.matches_entries(p trib.hq_payout) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN p.amount IS NOT DISTINCT FROM (
+		SELECT sum(due.amount)
+		FROM (SELECT DISTINCT unnest(p.seqs)) s(seq)
+		CROSS JOIN trib.entry_at(0, 1, s.seq) e
+		CROSS JOIN trib.due_by_hand(e.kind, e.bytes) due
+		WHERE e.account = p.account
+	);
+END
+$$;
+
 -- Adds what finance must pay for one of HQ's entries, which is in the journal by now. The entries of one closing share
--- a row until it is paid. A Tender has type (1), amount (2), payment_ref (3) and is_to_payer (5); see
--- book.payouts_to_payers() for its place. An entry's order number begins with its cause.
+-- a row until it is paid. An entry's order number begins with its cause.
 --
 -- Finance may have paid a recovered entry already. The same holds for a new entry that repeats a lost one: the
 -- account then has entries that cannot be booked again, or the entry was lost with HQ's machine.
@@ -23,13 +49,7 @@ DECLARE
 	e record;
 BEGIN
 	SELECT x.kind, x.bytes, x.order_no INTO STRICT e FROM trib.entry_at(0, 1, i.seq) x;
-	SELECT min(t.type), sum(t.fen), min(t.ref)
-	INTO p.tender, p.amount, p.payment_ref
-	FROM trib.fields_of(trib.field_of(e.bytes, e.kind), CASE e.kind WHEN trib.kind_no('refund') THEN 6 ELSE 5 END) x
-	CROSS JOIN LATERAL (
-		SELECT trib.ascii_of(trib.field_of(x, 1)), trib.int_of(x, 2), trib.ascii_of(trib.field_of(x, 3))
-	) t(type, fen, ref)
-	WHERE t.fen > 0 AND t.type <> 'stored_value' AND trib.int_of(x, 5) = 0;
+	SELECT * INTO p.tender, p.amount, p.payment_ref FROM trib.due_by_hand(e.kind, e.bytes);
 	IF p.amount IS NULL THEN
 		RETURN;
 	END IF;
@@ -39,15 +59,16 @@ BEGIN
 		OR EXISTS (SELECT FROM trib.card_redo WHERE account = ANY (trib.kin(i.account)));
 
 	INSERT INTO trib.hq_payout AS o (
-		id, kind, request, account, tender, amount, payment_ref, seq, order_nos, created_at, is_held
+		id, kind, request, account, tender, amount, payment_ref, seqs, order_nos, created_at, is_held
 	)
 	VALUES (
 		'RF' || upper(left(encode(sha256(trib.field_of(e.bytes, 27)), 'hex'), 24)),
 		replace(split_part(e.order_no, '-', 1), 'exception', 'claim'), i.request, i.account, p.tender, p.amount,
-		p.payment_ref, i.seq, ARRAY[e.order_no], to_timestamp(i.at_ms / 1000.0), p.is_held
+		p.payment_ref, ARRAY[i.seq], ARRAY[e.order_no], to_timestamp(i.at_ms / 1000.0), p.is_held
 	)
 	ON CONFLICT (account, request) WHERE decided_by IS NULL DO UPDATE
-	SET amount = o.amount + excluded.amount, order_nos = o.order_nos || excluded.order_nos;
+	SET amount = o.amount + excluded.amount, seqs = o.seqs || excluded.seqs,
+		order_nos = o.order_nos || excluded.order_nos;
 END
 $$;
 
@@ -73,7 +94,7 @@ CREATE OR REPLACE VIEW trib.refund AS
 		UNION ALL
 		SELECT p.id, p.created_at, p.kind, NULL, p.account, p.tender, p.amount, s.state,
 			CASE s.state WHEN 'held' THEN 'may_be_paid' END,
-			p.payment_ref, p.order_nos[1], 'HQ-1-' || p.seq, NULL, p.decided_by, p.note,
+			p.payment_ref, p.order_nos[1], 'HQ-1-' || p.seqs[1], NULL, p.decided_by, p.note,
 			false, p.decided_by IS NULL,
 			CASE WHEN p.decided_by IS NULL THEN '{pay_by_hand}'::text[] ELSE '{}' END,
 			p.order_nos || p.payment_ref
@@ -198,6 +219,8 @@ BEGIN
 	error := CASE
 		WHEN EXISTS (SELECT unnest(ids) EXCEPT SELECT id FROM unnest(named)) THEN 'no_such_refund'
 		WHEN EXISTS (SELECT FROM unnest(named) WHERE action <> ALL (actions)) THEN 'refund_not_waiting'
+		WHEN EXISTS (SELECT FROM trib.hq_payout p WHERE id = ANY (ids) AND NOT trib.matches_entries(p))
+			THEN 'refund_differs'
 		WHEN EXISTS (SELECT FROM unnest(named) WHERE is_by_gateway)
 			AND NOT EXISTS (SELECT FROM crm.instance JOIN pg_stat_activity USING (pid))
 			THEN 'crm_unavailable'

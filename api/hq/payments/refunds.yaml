@@ -241,7 +241,8 @@ paths:
         Under dual approval, `pay_by_hand` counts against the user's quota `paid_by_hand`. Beyond it the call makes a
         proposal, and the user repeats the call after the approval. So does a user who has explained the refund's item
         on a bill, also for `decline`. 409 `refund_not_waiting`: the action is not among a refund's `actions`. 409
-        `no_such_refund`. 503 `crm_unavailable`: a gateway's refund needs trib-crm to run.
+        `no_such_refund`. 409 `refund_differs`: the row was altered in the database. 503 `crm_unavailable`: a gateway's
+        refund needs trib-crm to run.
       x-title: [处理顾客退款, Decide about refunds]
       x-rights: [books, propose]
       x-handler: call_decide_refunds

@@ -2,17 +2,33 @@
  *
  *   decide ──> it needs a second user ──a permit──> decide again
  *                    └── no permit ──> a proposal */
+#include "common/io/json_text.h"
+#include "common/io/log.h"
 #include "hq/api/gate.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/api/finance/refunds.sql.h"
 
 static void decide(struct call *c, bool may_decide_alone);
 
+/* The system log outlives a restore, which loses the marks (SP11). */
+static void log_decided(struct call *c, const char *decided)
+{
+	json_t *refunds = call_own_json(c, json_loads(decided, 0, NULL));
+
+	for (size_t i = 0; i < json_array_size(refunds); i++) {
+		const json_t *r = json_array_get(refunds, i);
+
+		log_event(LOG_LEVEL_NOTICE, "refund_decided", "action=%s number=%s fen=%s",
+			  call_text(c, "action"), json_text(r, "number"), json_text(r, "fen"));
+	}
+}
+
 static void on_decided(struct call *c, const PGresult *rows)
 {
 	json_t *terms;
 
 	if (pg_null(rows, 0, DECIDE_REFUNDS_TERMS)) {
+		log_decided(c, pg_text(rows, 0, DECIDE_REFUNDS_DECIDED));
 		call_reply(c, json_pack("{s:o}", "count", api_int(rows, 0, DECIDE_REFUNDS_COUNT)));
 		return;
 	}

@@ -77,6 +77,14 @@ static void expect_put_back_by_hq(struct check_run *c, const Trib__V1__Entry *e,
 	}
 }
 
+/* The same sum as in trib.due_by_hand(). */
+static void expect_payout(struct check_run *c, const char *account, const Trib__V1__Tender *t)
+{
+	if (t != NULL && t->amount > 0 && !t->is_to_payer && strcmp(t->type, "stored_value") != 0)
+		check_expect(c, &(struct check_row){ "hq_payout", "", .item = account,
+						     .numbers = { t->amount } });
+}
+
 /* The same choices as in trib.apply_cards(). */
 static void expect_decision(struct check_run *c, const Trib__V1__Entry *e)
 {
@@ -106,6 +114,11 @@ static void expect_decision(struct check_run *c, const Trib__V1__Entry *e)
 				   "by", "reason", "lane"));
 	if (json_array_size(json_object_get(item, "put_back")) > 0)
 		expect_put_back_by_hq(c, e, json_object_get(item, "put_back"));
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
+		expect_payout(c, json_text(item, "account"), e->refund_top_up->paid_out);
+	for (size_t i = 0;
+	     e->body_case == TRIB__V1__ENTRY__BODY_REFUND && i < e->refund->n_paid_out; i++)
+		expect_payout(c, json_text(item, "account"), e->refund->paid_out[i]);
 	json_decref(item);
 }
 

@@ -200,6 +200,7 @@ void check_digests_end(struct check_run *c)
 		{ "account_merge", account_merge_sql },
 		{ "coupon", coupon_sql },
 		{ "reward", reward_sql },
+		{ "hq_payout", hq_payout_sql },
 		{ "payment", payment_sql },
 		{ "bill_sum", bill_sum_sql },
 		{ "day_difference", day_difference_sql },

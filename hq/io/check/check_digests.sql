@@ -283,6 +283,10 @@ UNION ALL
 SELECT false, 'counts', 0, NULL, campaign, NULL, 1, 0, 0, 0, 0
 FROM trib.reward
 
+-- name: hq_payout
+SELECT true, '', 0, NULL::date, {HEX(account)}, NULL::uuid, amount, 0, 0, 0, 0
+FROM trib.hq_payout
+
 -- name: payment
 -- The days of the open months of which trib.read_payments() has read all. Tenders above 2 are those with a bill.
 WITH is_read AS MATERIALIZED (

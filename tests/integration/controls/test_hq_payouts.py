@@ -1,6 +1,8 @@
 """What HQ itself pays to customers is on finance's list once, also in a chain without trib-crm, and after a restore
 (SP11). One user marks only so much as paid (SP12). The users call HQ's API, under dual approval."""
 
+import pathlib
+
 import pytest
 
 from approvers import Approvers
@@ -69,6 +71,19 @@ class Payouts(Cards, IncarnationsCase):
                          ["closing", "bank_card", 500, "owed", ["pay_by_hand"]])
         self.assertEqual(answers, [{"count": 1}, "refund_not_waiting"])
         self.assertEqual((self.row(account)["state"], tasks, self.tasks()), ("paid_by_hand", before + 1, before))
+
+    def test_an_altered_amount_cannot_be_marked_as_paid_and_the_full_proof_reports_it(self):
+        account = self.closed(200)
+        change = f"UPDATE trib.hq_payout SET amount = {{}} WHERE id = '{self.row(account)['id']}'"
+
+        self.chain.sql(change.format(900))
+        answer, proof = self.mark("lin", account), self.by("lin", "books/check", full=True)
+        self.chain.sql(change.format(200))
+
+        self.assertEqual((answer, [x["check"] for x in proof["differences"]]), ("refund_differs", ["hq_payout"]))
+        self.assertEqual(self.mark("lin", account), {"count": 1})
+        self.assertIn(f"refund_decided action=pay_by_hand number={self.row(account)['number']} fen=200",
+                      pathlib.Path(self.chain.log("hq")).read_text("utf-8"))
 
     def test_beyond_the_quota_a_second_user_must_permit_the_mark(self):
         account = self.closed(1001)
