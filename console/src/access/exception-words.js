@@ -52,9 +52,9 @@ const ADVICE = {
       'If it opens again, the change has come back: check that it was not made twice.',
   ],
   grant_lost: [
-    '该余额来自一笔随主机丢失的充值。请凭小票补录充值；已用掉该余额的消费会被隔离，须另行核销。',
-    'It came from a top-up that was lost with a host. Enter that again from the receipt. A sale that has spent it is ' +
-      'quarantined, and must be written off.',
+    '账上没有这笔余额的来源，通常是充值随主机丢失了。只有小票上有、账上却没有的充值才可补录。已用掉该余额的消费会被隔离，须另行核销。',
+    'The books lack the source of this value, mostly a top-up that was lost with a host. Enter a top-up again only ' +
+      'if it has a receipt and is not in the books. A sale that has spent it is quarantined, and must be written off.',
   ],
   revoked_too_late: [
     '请核查该主机被盗之后的流水，并调整受影响的会员卡。',
@@ -192,9 +192,10 @@ const ADVICE = {
     'Ask the sysadmin to look for quarantine_refused in the log of trib-hq.',
   ],
   books_restored: [
-    '交易和余额已自动补回，所列内容则只有备份中的部分。请询问各位用户在备份之后做过哪些操作，并重新办理。',
+    '交易和余额已自动补回，所列内容则只有备份中的部分。请询问各位用户在备份之后做过哪些操作，并重新办理。' +
+      '顾客退款不要重复付款：暂缓的每一笔都可能已经付过。',
     'Transactions and balances have come back. The listed things are as in the backup: ' +
-      'ask the users what they had done since, and repeat it.',
+      'ask the users what they had done since, and repeat it. But pay no refund again: a held one may have been paid.',
   ],
   phone_removed: [
     '该会员在备份之后换过手机号。新号码已丢失，旧号码也已删除，以免被他人使用。请向门店核实会员本人，再为其登记手机号。',

@@ -1,8 +1,10 @@
 // The Books check screen, which runs the check and shows its progress and result, and the line about it on Today.
-import { ElButton, html, onUnmounted } from '../libraries.js'
+import { ElButton, html, onUnmounted, watch } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, lasting, moment } from '../format.js'
+import { readNames } from '../members/marks.js'
+import { accountLink } from '../parts/crm.js'
 import { DataTable } from '../parts/data-table.js'
 import { Metric, State } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
@@ -55,13 +57,22 @@ function Progress({ of: { entries_read: read, entries_to_read: all } }) {
   </section>`
 }
 
+const accountOf = ({ cell }) => ({ account: cell.match(/\baccount ([a-z2-7]{26})\b/)?.[1] })
+
+function Place(difference) {
+  const { account } = accountOf(difference)
+  return html`${account && html`<div>${accountLink({ account })}</div>`}<div>${difference.cell}</div>`
+}
+
 const Differences = ({ of: { difference, differences } }) => html`<section class="card differences">
   <h2>${t('差异', 'Differences')}</h2>
   <p class="note danger">
     ${t(
-      '账目与门店签名的流水不符。请导出此表并通知运维人员，不要手工更正。',
+      '账目与门店签名的流水不符。请导出此表并通知运维人员，不要手工更正。' +
+        '如果只有报表不符，总部会在下次夜间核对后自动重算；如果某位会员的余额不符，请先挂失其会员卡。',
       'The books do not follow from the stores’ signed journals. Export this list for the sysadmin, ' +
-        'and correct nothing by hand. ',
+        'and correct nothing by hand. If only reports differ, HQ computes them again after the next nightly check. ' +
+        'If a member’s balance differs, block the card first. ',
     )}
     ${
       difference > differences.length &&
@@ -74,7 +85,7 @@ const Differences = ({ of: { difference, differences } }) => html`<section class
     file="books-check"
     columns=${[
       { title: t('核对项', 'Check'), kind: 'text', minor: true, value: row => row.check },
-      { title: t('位置', 'Where'), kind: 'text', value: row => row.cell },
+      { title: t('位置', 'Where'), kind: 'text', value: row => row.cell, show: Place },
       {
         title: t('按流水应为（金额以分计）', 'By the journals (money in fen)'),
         kind: 'text',
@@ -141,6 +152,10 @@ export const BooksCheck = {
       isPolling = false
     }, POLL_MS)
     onUnmounted(() => clearInterval(timer))
+    watch(
+      () => state.data?.last,
+      last => readNames(last?.result.differences.map(accountOf) ?? []),
+    )
 
     const start = full => () =>
       state.data.running || action.run(() => post('/books/check', { full, wait_s: 0 }).finally(state.reload))

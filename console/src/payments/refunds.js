@@ -61,6 +61,18 @@ const payMember = () =>
       'This cannot be undone.',
   )
 
+const lookUpFirst = () =>
+  t(
+    '这笔钱可能已经付过，请先查银行流水或现金日记账。无论是否付过都要登记，但只有尚未付过的才付款。登记不能撤销。',
+    'This may have been paid already, so look in the bank statement or cash book first. Mark it in both cases, ' +
+      'but pay only if you have not paid it yet. This cannot be undone.',
+  )
+
+function effectOf(action, { account, state }) {
+  if (!account) return EFFECTS[action]
+  return state === 'held' ? lookUpFirst : payMember
+}
+
 const stateName = ({ state }) => word('refund_state', state)
 const storeOf = ({ store }) => storeName(store ?? 'HQ')
 const nameOf = row => (row.account ? accountName(row.account) : storeOf(row))
@@ -105,7 +117,7 @@ async function send(body, reload) {
 const decide = (action, rows, reload) =>
   openForm({
     title: () => word('refund_action', action),
-    effect: rows[0].account ? payMember : EFFECTS[action],
+    effect: effectOf(action, rows[0]),
     details: () => html`<ul class="listed-stores" tabindex="0">${rows.map(Named)}</ul>`,
     submit: ({ reason }) => send({ ids: rows.map(row => row.id), action, reason }, reload),
   })

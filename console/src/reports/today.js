@@ -60,7 +60,7 @@ const TASKS = {
   },
   refund_waiting: n => [
     t(`${n} 笔顾客退款待处理`, `Refunds that wait for finance: ${n}`),
-    t('顾客还没有收到这些钱', 'The customers have not received this money'),
+    t('付款前，请先看每一笔的说明', 'Read the note on each one before you pay'),
   ],
   ticket_late: n => [
     t(`${n} 个工单超过 48 小时未回复`, `Tickets without a reply for 48 hours: ${n}`),

@@ -128,9 +128,12 @@ class FinancePages(ConsoleCase):
         page.move("/books-check")
         page.see("No differences", ".verdict")
         self.assertEqual(page.js("return document.querySelector('.as-of time').dateTime"), checked_at)
+        self.chain.sql("UPDATE trib.account SET points_owed = points_owed + 7")
+        self.addCleanup(self.chain.sql, "UPDATE trib.account SET points_owed = points_owed - 7")
         page.click("Full check")
 
         page.see("50001", ".differences")
+        page.see("***1", ".differences")
         self.look("books-check")
         page.move("/today")
         page.see("Differences: ", ".last-check.danger")

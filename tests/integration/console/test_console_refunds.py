@@ -32,7 +32,11 @@ class Refunds(ConsoleCase):
         self.visit("finance1", "/refunds?only=waiting")
         self.page.see("To be paid")
         self.page.look("refunds", phone=True)
+        self.chain.sql("SELECT trib.end_open_decisions()")  # as after a restore
+        self.page.move("/refunds")
+        self.page.see("Held", "table")
         self.page.click("Mark as paid by hand")
+        self.page.see("pay only if you have not paid it yet", ".change-form")
         self.page.submit()
         self.page.see("do not pay yet")
         self.approve()
@@ -42,7 +46,6 @@ class Refunds(ConsoleCase):
         self.page.click("Finish")
         self.page.submit()
 
-        self.page.move("/refunds")
         self.page.see("Paid by hand", "table")
 
     def test_a_refund_that_a_lost_machine_holds_shows_the_refunds_on_the_bills(self):
