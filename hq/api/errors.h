@@ -494,8 +494,8 @@ struct http_request;
 	  "这笔退款已处理、正在提交，或不能这样处理。请刷新列表，暂勿另行付款。", \
 	  "This refund has ended, is under way, or does not allow that. Read the list again, and do not pay it now.") \
 	X(HQ_ERROR_REFUND_DIFFERS, 409, "refund_differs", \
-	  "这笔退款的金额与总部签名的流水不符。请勿付款，并通知运维人员做全量核对。", \
-	  "This refund's amount differs from HQ's signed entries. Do not pay it, and ask the sysadmin for a full check.") \
+	  "这笔退款的金额与总部签名的流水不符。请勿付款，并通知运维人员。", \
+	  "This refund's amount differs from HQ's signed entries. Do not pay it, and tell the sysadmin.") \
 	X(HQ_ERROR_QUARTER_AHEAD, 409, "quarter_ahead", \
 	  "该季度尚未开始。", \
 	  "That quarter has not begun.") \
