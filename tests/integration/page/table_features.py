@@ -89,7 +89,7 @@ def follow_referrals(s):
     for m in s.members:
         earned = [x for x, friend in firsts.items()
                   if x.referrer in m.kin and friend is not m and friend.opened_on >= x.day - 30 * DAY
-                  and sum(sale.rest for sale in friend.sales) > friend.refunded_for_givers
+                  and sum(sale.rest for sale in friend.sales if sale.store != ONLINE) > friend.refunded_for_givers
                   and not any(y.is_rewarded for y in friend.joiners)]
         if earned and m.status == "active":
             s.begin("referral", m)
