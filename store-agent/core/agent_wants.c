@@ -329,15 +329,25 @@ bool agent_want_totals(struct agent *a, const struct agent_command *c, const str
 	return true;
 }
 
+/* A receipt comes with the facts of its own account, but after a merge the remaining one has the memberships. */
+static bool has_brought_merged(const struct agent_want *w, const struct agent_loaded *l)
+{
+	return w->receipt.store != NULL && l->named != NULL;
+}
+
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 			    const struct agent_loaded *l, struct agent_effects *out)
 {
 	bool is_of_membership = is_undoing(c) ?
 					l->receipt != NULL && entry_membership(l->receipt) != NULL :
 					c->sale.membership != NULL || c->sale.is_check_in;
+	const struct agent_want *w = agent_want_find(a, c);
+	struct agent_want want = { 0 };
 
-	return is_of_membership && l->has_account &&
-	       agent_want_once(a, c, l->account->id, false, out);
+	if (!is_of_membership || !l->has_account)
+		return false;
+	memcpy(want.account, l->account->id, ACCOUNT_ID_BYTES);
+	return (w == NULL || has_brought_merged(w, l)) && ask(a, c, want, out);
 }
 
 /* HQ reports all lots of the account if a want names any lot. */

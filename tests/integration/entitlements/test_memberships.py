@@ -416,6 +416,22 @@ class OneDay(MembershipsCase):
         self.assertCountEqual([x["kind"] for x in export["activities"] if x["membership"] == "gold-month"],
                               ["sale", "sale", "refund"])
 
+    def test_a_merged_account_s_period_is_refunded_by_its_queue_in_a_store_that_hq_has_forgotten(self):
+        """A restore loses the record that a store has looked an account up."""
+        stays, gone = self.booked_card(self.a, 100), self.new_card()
+        self.seen(self.b, stays)
+        known = f"FROM trib.account_known WHERE account = trib.parse_account('{self.account(stays)}') AND store = "
+        known += "(SELECT store FROM trib.store WHERE code = '0102')"
+        wait_until(lambda: self.chain.sql(f"SELECT 1 {known}"))
+        self.chain.sql(f"DELETE {known}")
+        self.buy(self.a, stays)
+        sale = self.buy(self.a, gone)
+        self.wait_for(self.a)
+        self.change(self.a, "merge", card_no=gone, into_card_no=stays)
+        self.chain.wait_at_rest()
+
+        self.assertEqual(self.refund(self.b, sale, to="stored_value")["amount"], 2500)
+
     def test_an_account_with_a_refundable_year_is_not_small(self):
         small, large = self.new_card(), self.new_card()
         self.buy(self.a, small)
