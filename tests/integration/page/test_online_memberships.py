@@ -519,9 +519,9 @@ class Memberships(PaymentCase):
                        f" due_at = created_at WHERE number = '{third}'")
         wait_until(lambda: self.pass_time(2) or self.payment(third)["state"] == "refunded")
 
-        self.wait_payment(second, state="refunded", reason="order_conflict", paid_out=PRICE)
+        self.wait_payment(second, state="credited")  # only a renewal has an order number of its own
         self.wait_payment(cheap, state="refunded", reason="payable_changed", paid_out=PRICE)
-        self.assertEqual((self.sales_of(member), self.last(member)[0][1], self.refunded(third)), (1, "f", PRICE))
+        self.assertEqual((self.sales_of(member), self.last(member)[0][1], self.refunded(third)), (2, "f", PRICE))
 
     def test_a_plan_or_package_whose_terms_change_during_its_purchase_is_not_sold(self):
         member, visitor = self.visit(4000)
