@@ -11,7 +11,7 @@ import subprocess
 from harness import TOP
 
 DIR = None
-OTHERS = "caddy curl openssh-server pebble"  # that tests install
+OTHERS = "caddy curl iproute2 openssh-server pebble"  # that tests install
 
 
 def run(*argv, **options):

@@ -126,7 +126,7 @@ class Debian12(unittest.TestCase, LostMachine):
     def test_the_restore_outlasts_power_cuts_and_waits_for_a_store_that_is_off(self):
         self.run_scenario(self.result, is_disturbed=True)
 
-        self.hq.apt("install --no-install-recommends pebble")
+        self.hq.apt("install --no-install-recommends pebble iproute2")
         check_domain(self, is_page_on=True)
 
 
