@@ -23,19 +23,22 @@ COLUMNS = """SELECT t.name, a.attname, format_type(a.atttypid, NULL)
     WHERE t.class IN ('proved', 'rebuilt') AND t.name LIKE 'trib.%' AND a.attnum > 0 AND NOT a.attisdropped
         AND a.attgenerated = '' AND a.attidentity = ''
     ORDER BY 1, a.attnum"""
-# The rows that anything still reads.
+# The rows that anything still reads, by table or by column. Points have no terms.
 IN_USE = {"trib.slot_total": "business_day > current_date - 5",
           "trib.payment": "business_day >= trib.first_open_day()",
-          "trib.day_difference": "business_day >= trib.first_open_day()"}
+          "trib.day_difference": "business_day >= trib.first_open_day()",
+          **{f"trib.holding.{column}": "unit <> 2"
+             for column in ("issuer", "issued_principal", "issued_bonus", "principal_expires")}}
 REBUILT_EACH_NIGHT = ("trib.article", "trib.article_version", "trib.open_bill_cache", "trib.saved_liability")
 EXEMPT = {
     "account.(is_home_chosen|usual_store|last_seller|last_granted|usual_moved_on)":
         "decides to which store HQ sends the account's money ahead of time",
     "account_opening.(account|at_ms)": "finds the first of two openings at a merge; the day and the store are compared",
+    "account_sum.until": "divides a long history into rows; a day before the row's last one is reported",
     "bill_result.(payment|rank)": "links a line of a bill to the payment that it matched; the result is compared",
     "down_log.is_time_verified": "whether HQ's clock was confirmed",
     "holding.excess": "widens a bound of the table; the proof computes its own bound for each lot from the entries",
-    "incarnation.(is_forked|announced_.*|rules_.*|moved_to|is_stranded|stranded_no|covered_seq|.*_due)":
+    "incarnation.(is_forked|is_repaired|announced_.*|rules_.*|moved_to|is_stranded|stranded_no|covered_seq|.*_due)":
         "the state of the protocol with a host, which no entry records",
     "journal.is_loose": "whether the row has yet to be packed",
     "membership_period.paid_until": "narrows a search; the paid days are compared",
@@ -97,7 +100,8 @@ class AlteredColumns(unittest.TestCase):
         for table, column in self.columns:
             if table in REBUILT_EACH_NIGHT or reason_of(table, column):
                 continue
-            with altered(self.chain, table, column, IN_USE.get(table, "true")) as is_altered:
+            in_use = IN_USE.get(f"{table}.{column}") or IN_USE.get(table, "true")
+            with altered(self.chain, table, column, in_use) as is_altered:
                 checks = is_altered and full_proof(self.chain)
             print(f"{table}.{column}: {checks}", flush=True)
             n_reported += bool(checks)
