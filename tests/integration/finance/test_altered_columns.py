@@ -27,6 +27,8 @@ COLUMNS = """SELECT t.name, a.attname, format_type(a.atttypid, NULL)
 IN_USE = {"trib.slot_total": "business_day > current_date - 5",
           "trib.payment": "business_day >= trib.first_open_day()",
           "trib.day_difference": "business_day >= trib.first_open_day()",
+          "trib.report_month": "store IN (SELECT store FROM trib.report_sum WHERE (topic, period) = ('sales', 'day')"
+                               " AND day - days_from BETWEEN 0 AND 2)",
           **{f"trib.holding.{column}": "unit <> 2"
              for column in ("issuer", "issued_principal", "issued_bonus", "principal_expires")}}
 REBUILT_EACH_NIGHT = ("trib.article", "trib.article_version", "trib.open_bill_cache", "trib.saved_liability")
