@@ -25,7 +25,7 @@ COLUMNS = """SELECT t.name, a.attname, format_type(a.atttypid, NULL)
     ORDER BY 1, a.attnum"""
 # The rows that anything still reads, by table or by column. Points have no terms.
 IN_USE = {"trib.slot_total": "business_day > current_date - 5",
-          "trib.payment": "business_day >= trib.first_open_day()",
+          "trib.payment": "business_day BETWEEN trib.first_open_day() AND current_date - 2",  # these days are read
           "trib.day_difference": "business_day >= trib.first_open_day()",
           "trib.report_month": "store IN (SELECT store FROM trib.report_sum WHERE (topic, period) = ('sales', 'day')"
                                " AND day - days_from BETWEEN 0 AND 2)",
