@@ -108,6 +108,7 @@ class RandomMembers(TableCase):
         self.pay_debts()
         self.check_money()
         self.check_erasures(reader)
+        self.check_exceptions()
         self.report()
         if self.failures:
             self.fail("\n".join(self.failures))
@@ -222,6 +223,17 @@ class RandomMembers(TableCase):
             self.add_failure(f"after step {self.step}, the books exceed the model by {differences}",
                              self.seeds[0].history if len(SEEDS) == 1 else [])
         self.differences = differences
+
+    def check_exceptions(self):
+        """An open exception about a member fails that member's seed, which then shows its history."""
+        rows = self.chain.sql("SELECT account, kind, evidence FROM trib.exception"
+                              " WHERE state <> 'closed' AND account IS NOT NULL")
+
+        def check(s):
+            for m in s.members:
+                expect(f"{m.label}, exceptions", [row[1:] for row in rows if row[0] in map(as_uuid, m.kin)], [])
+
+        self.each(check)
 
     def check_offers(self):
         """An offer to each member reaches only the present number of those who have not refused."""
