@@ -3,7 +3,8 @@ project('tributary', 'c',
   license: 'Apache-2.0',
   meson_version: '>= 1.0',
   default_options: [
-    'c_std=gnu11', 'warning_level=3', 'werror=true', 'b_ndebug=false',
+    # This is C23. meson knows the name gnu23 only since 1.4.
+    'c_std=gnu2x', 'warning_level=3', 'werror=true', 'b_ndebug=false',
     'buildtype=debugoptimized',
   ])
 

@@ -31,10 +31,9 @@ esac
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd) || exit 1
 dir=${1:-build}
 shift $(($# > 0 ? 1 : 0))
-# Debian's tools, even if another compiler or Python comes first in the caller's PATH.
-PATH=/usr/sbin:/usr/bin:/sbin:/bin:$PATH
 
 me=build
+. "$top/deploy/toolchain.sh"
 . "$top/deploy/report.sh"
 
 # A developer who builds everything also wants to see the compiler's messages.

@@ -30,7 +30,8 @@ MESON_CANNOT_BUILD = 125
 def run(*command):
     """Run a command in the copy, and return its status and output. If we are killed, the command gets SIGTERM, and
     holds our lock until it has ended."""
-    env = {**os.environ, "PATH": f"/usr/bin:{os.environ['PATH']}", "TRIB_BUILD": str(BUILD)}
+    env = {**os.environ, "TRIB_BUILD": str(BUILD)}
+    command = ("bash", "-c", '. deploy/toolchain.sh; exec "$@"', "-", *command)
     with open(LOG, "ab+") as log:
         start = log.tell()
         status = subprocess.call(["setpriv", "--pdeathsig", "TERM", *command], cwd=COPY, env=env, close_fds=False,

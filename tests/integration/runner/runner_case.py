@@ -12,7 +12,7 @@ from harness import BUILD, TOP, scratch_dir
 from process import identity
 
 COPIED = ("tests/run", "tests/parts.py", "tests/skips", "tests/integration/*.py", "tests/integration/pytest.ini",
-          ".gitignore")
+          "deploy/toolchain.sh", ".gitignore")
 SAMPLE = f"""
 import os, pathlib, signal, subprocess, threading, unittest
 import pytest

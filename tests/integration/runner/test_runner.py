@@ -77,6 +77,16 @@ class Runner(RunnerCase):
         self.assert_ends(self.launch("tests/run", "--jobs=1", "--ci", "sample"), 1, "0 passed, 1 failed")
         self.assert_ends(self.launch("tests/run", "--jobs=1", "sample"), 0, "1 passed, 0 failed")
 
+    def test_an_older_compiler_stops_ci_but_not_the_quick_tests(self):
+        self.write_sample(PASSES)
+        self.write("cc", "#!/bin/sh\necho 15.2.0\n").chmod(0o755)
+        self.env["CC"] = str(self.top / "cc")
+
+        refusal = self.assert_ends(self.launch("tests/run", "--jobs=1", "--ci", "sample"), 1, "0 passed, 1 failed")
+        self.assert_ends(self.launch("tests/run", "--jobs=1", "sample"), 0, "1 passed, 0 failed")
+
+        self.assertIn("needs GCC 16", refusal)
+
     def test_a_test_that_cannot_fail_does_not_pass(self):
         running = self.start("""
             @unittest.expectedFailure
