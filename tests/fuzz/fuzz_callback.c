@@ -9,9 +9,9 @@
 
 #define NOW_S 1800000000
 
-__typeof__(signature_is_valid) __real_signature_is_valid, __wrap_signature_is_valid;
-__typeof__(signature_decrypt) __real_signature_decrypt, __wrap_signature_decrypt;
-__typeof__(wechat_v2_is_signed) __real_wechat_v2_is_signed, __wrap_wechat_v2_is_signed;
+typeof(signature_is_valid) __real_signature_is_valid, __wrap_signature_is_valid;
+typeof(signature_decrypt) __real_signature_decrypt, __wrap_signature_decrypt;
+typeof(wechat_v2_is_signed) __real_wechat_v2_is_signed, __wrap_wechat_v2_is_signed;
 
 static const char public_key[] =
 	"-----BEGIN PUBLIC KEY-----\n"

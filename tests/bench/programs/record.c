@@ -52,10 +52,10 @@ static void *next(const char *name)
 }
 
 /* Sets `real` to SQLite's own function of that name. */
-#define REAL(name)                     \
-	static __typeof__(&name) real; \
-	if (real == NULL)              \
-	real = (__typeof__(&name))(uintptr_t)next(#name)
+#define REAL(name)                 \
+	static typeof(&name) real; \
+	if (real == NULL)          \
+	real = (typeof(&name))(uintptr_t)next(#name)
 
 static void put(const void *p, size_t len)
 {
@@ -255,19 +255,13 @@ int sqlite3_bind_blob64(sqlite3_stmt *st, int at, const void *p, sqlite3_uint64 
 	return real(st, at, p, len, free_it);
 }
 
-#define UNKNOWN(name, ...)                      \
-	int name(__VA_ARGS__)                   \
-	{                                       \
-		(void)st;                       \
-		fail(#name " is not recorded"); \
+#define UNKNOWN(name, ...)                         \
+	int name(sqlite3_stmt *, int, __VA_ARGS__) \
+	{                                          \
+		fail(#name " is not recorded");    \
 	}
 
-UNKNOWN(sqlite3_bind_double, sqlite3_stmt *st, int at __attribute__((unused)),
-	double v __attribute__((unused)))
-UNKNOWN(sqlite3_bind_zeroblob, sqlite3_stmt *st, int at __attribute__((unused)),
-	int n __attribute__((unused)))
-UNKNOWN(sqlite3_bind_value, sqlite3_stmt *st, int at __attribute__((unused)),
-	const sqlite3_value *v __attribute__((unused)))
-UNKNOWN(sqlite3_bind_pointer, sqlite3_stmt *st, int at __attribute__((unused)),
-	void *p __attribute__((unused)), const char *name __attribute__((unused)),
-	void (*free_it)(void *) __attribute__((unused)))
+UNKNOWN(sqlite3_bind_double, double)
+UNKNOWN(sqlite3_bind_zeroblob, int)
+UNKNOWN(sqlite3_bind_value, const sqlite3_value *)
+UNKNOWN(sqlite3_bind_pointer, void *, const char *, void (*)(void *))

@@ -162,7 +162,7 @@ static void a_lot_of_another_store_is_that_store_s_principal(void **state)
 /* The last operation's entry must fold; with `field = value` it must be refused for `reason`. */
 #define ASSERT_REFUSED(s, field, value, reason)                                   \
 	do {                                                                      \
-		__typeof__(field) kept = field;                                   \
+		typeof(field) kept = field;                                       \
 		const char *answer = "folds";                                     \
 		assert_int_equal(fold_entry((s)->entry, &(s)->fold, &answer), 0); \
 		field = value;                                                    \

@@ -81,7 +81,7 @@ static struct store *reverse_redemption(void **state)
 /* With `field = value` the last operation's entry must be refused for `reason`. */
 #define ASSERT_LIE(s, field, value, reason)                                     \
 	do {                                                                    \
-		__typeof__(field) kept = field;                                 \
+		typeof(field) kept = field;                                     \
 		const char *answer = "folds";                                   \
 		field = value;                                                  \
 		fold_entry_error = fold_entry((s)->entry, &(s)->fold, &answer); \

@@ -183,12 +183,12 @@ static void assert_refused(struct store *s, const char *reason)
 	assert_string_equal(why, reason);
 }
 
-#define ASSERT_REFUSED(s, field, value, reason)   \
-	do {                                      \
-		__typeof__(field) kept_ = field;  \
-		field = (__typeof__(field))value; \
-		assert_refused(s, reason);        \
-		field = kept_;                    \
+#define ASSERT_REFUSED(s, field, value, reason) \
+	do {                                    \
+		typeof(field) kept_ = field;    \
+		field = (typeof(field))value;   \
+		assert_refused(s, reason);      \
+		field = kept_;                  \
 	} while (0)
 
 static struct receipt sell_by_code(struct store *s)

@@ -32,13 +32,13 @@ static void assert_invalid(const struct store *s, const char *reason)
 }
 
 /* With `field = value` the rule set must be refused for `reason`; then restore the field. */
-#define ASSERT_REFUSED(s, field, value, reason)   \
-	do {                                      \
-		__typeof__(field) kept = field;   \
-		field = (__typeof__(field))value; \
-		assert_invalid(s, reason);        \
-		field = kept;                     \
-		assert_valid(s);                  \
+#define ASSERT_REFUSED(s, field, value, reason) \
+	do {                                    \
+		typeof(field) kept = field;     \
+		field = (typeof(field))value;   \
+		assert_invalid(s, reason);      \
+		field = kept;                   \
+		assert_valid(s);                \
 	} while (0)
 
 static void a_sound_rule_set_is_valid(void **state)
