@@ -552,8 +552,9 @@ components:
 
     OrderNever:
       type: object
-      description: An order that was cancelled before it arrived.
+      description: An order that was cancelled before it arrived. Unlike any other cancelled order, it has no `txn`.
       required: [order_no, verb, state, at, business_day, sync_state, uplink]
+      not: {properties: {txn: {}}, required: [txn]}
       properties:
         order_no: {$ref: '#/components/schemas/OrderNo'}
         lane:
