@@ -47,7 +47,7 @@ async function readMonth(period) {
 async function read(period, party) {
   const month = await withNames(readMonth(period))
   const lines = []
-  for (let cursor = '0'; cursor && lines.length <= LINES_MAX; ) {
+  for (let cursor = '0'; cursor && lines.length <= LINES_MAX;) {
     const page = await get(`/settlements/${month.period}/lines?` + new URLSearchParams({ ...party, cursor }))
     lines.push(...page.items)
     cursor = page.next

@@ -8,7 +8,7 @@ export const versionName = name => (name === 'base' ? t('基础规则', 'Base ru
 
 async function readProposals(options) {
   const all = []
-  for (let cursor = 0; ; ) {
+  for (let cursor = 0; ;) {
     const {
       items,
       next,

@@ -4,8 +4,8 @@ the contract. Prettier formats the console, standardwebhooks verifies webhooks, 
 and wechatpay-axios-plugin check our signatures for the gateways.
 
 npm installs exactly what tests/contract/package-lock.json names, by hashes, and runs no script of a
-package. The cache is in $XDG_CACHE_HOME/tributary (else ~/.cache/tributary). Its name is made from
-that file, so that the next run finds it.
+package. It refuses a Node.js before 26. The cache is in $XDG_CACHE_HOME/tributary (else
+~/.cache/tributary). Its name is made from that file, so that the next run finds it.
 """
 
 import hashlib
@@ -21,10 +21,12 @@ HOME = os.path.join(TOP, "tests/contract")
 FILES = ("package.json", "package-lock.json", ".npmrc")
 REDOCLY = "node_modules/@redocly/cli/bin/cli.js"
 GENERATOR = "node_modules/openapi-typescript/bin/cli.js"
-COMPILER = "node_modules/typescript/bin/tsc"
+COMPILER = "node_modules/typescript-compiler/bin/tsc"  # the generator needs an older one as `typescript`
 PRETTIER = "node_modules/prettier/bin/prettier.cjs"
 ENV = {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true", "NO_COLOR": "1",
        "NO_UPDATE_NOTIFIER": "1"}
+if os.environ.get("NODE"):  # from deploy/toolchain.sh
+    ENV["PATH"] = os.path.dirname(os.environ["NODE"]) + os.pathsep + os.environ["PATH"]
 
 
 def _cache():
@@ -73,8 +75,10 @@ def packages():
 
 def run(folder, script, *args, cwd=HOME, env=None):
     """Run a script of the packages, or a whole path, with Node.js; returns (exit status, output)."""
-    done = subprocess.run(["node", os.path.join(folder, script), *args], cwd=cwd, text=True,
-                          env={**os.environ, **ENV, **(env or {})}, stdin=subprocess.DEVNULL,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300,
-                          check=False)
-    return done.returncode, done.stdout
+    # Node.js writes to a file in order. In a pipe, an error message can interrupt a long output.
+    with tempfile.TemporaryFile("w+", encoding="utf-8") as output:
+        status = subprocess.call(["node", os.path.join(folder, script), *args], cwd=cwd,
+                                 env={**os.environ, **ENV, **(env or {})}, stdin=subprocess.DEVNULL,
+                                 stdout=output, stderr=output, timeout=300)
+        output.seek(0)
+        return status, output.read()

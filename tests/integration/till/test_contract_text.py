@@ -168,13 +168,23 @@ class Packages(Case):
 class Redocly(Packages):
     """Redocly's own judgement."""
 
-    def lint(self, *paths):
-        return npm.run(self.folder, npm.REDOCLY, "lint", "--config", "redocly.yaml", *paths)
+    def problems(self, path):
+        """Redocly compares only the top level of a oneOf's alternatives. So it reports that two errors overlap,
+        although their `error.code` differs. Such reports are left out."""
+        def is_false_overlap(problem):
+            names = re.findall(r"`#/components/schemas/(Error\w+)`", problem["message"])
+            errors = [CONTRACT.doc["components"]["schemas"][name]["properties"]["error"] for name in names]
+            return (problem["ruleId"] == "no-illogical-composition-keywords"
+                    and len({error["properties"]["code"]["const"] for error in errors}) == 2)
+
+        _, output = npm.run(self.folder, npm.REDOCLY, "lint", "--config", "redocly.yaml", "--format", "json",
+                            "--max-problems", "1000000", path)
+        report, _ = json.JSONDecoder().raw_decode(output, output.index("{"))
+        return [(x["ruleId"], x["message"]) for x in report["problems"] if not is_false_overlap(x)]
 
     def test_the_contract_is_clean_by_the_recommended_rules(self):
-        status, output = self.lint(os.path.join(BUILD, "api/openapi.json"), os.path.join(BUILD, "api/hq.json"),
-                                   "till.arazzo.yaml")
-        self.assertEqual(status, 0, output)
+        for path in (os.path.join(BUILD, "api/openapi.json"), os.path.join(BUILD, "api/hq.json"), "till.arazzo.yaml"):
+            self.assertEqual(self.problems(path), [], path)
 
     def test_a_seeded_error_is_found(self):
         doc = json.loads(json.dumps(CONTRACT.doc))
@@ -183,8 +193,7 @@ class Redocly(Packages):
             path = os.path.join(folder, "openapi.json")
             with open(path, "w", encoding="utf-8") as f:
                 json.dump(doc, f)
-            status, output = self.lint(path)
-        self.assertEqual(status, 1, output)
+            self.assertEqual([rule for rule, _ in self.problems(path)], ["operation-operationId"])
 
     def test_a_till_s_day_goes_as_the_workflow_says(self):
         self.card()
