@@ -26,8 +26,8 @@ TEASER_LENGTH, PHRASE_LENGTH = 320, 8
 
 INTERNALS = "docs/internals/README.md"  # the index of a tab of its own
 CONTRACTS = {"hq": "hq", "till": "openapi"}  # {the folder in api/: the name of its files on the site}
-RENDERER = "swagger-ui-dist@5.36.0"
-RENDERER_SHA256 = "685a2b38b5d6eab2dbc096a8596db11cc7409cdb671d2e3bec8f9b017d0d566b"
+RENDERER = "swagger-ui-dist@5.36.1"
+RENDERER_SHA256 = "00ddfbbc95b0146270b25a5286ddd95daff233e5efc149431e5f89ee1e6de9c4"
 RENDERER_FILES = ("swagger-ui-bundle.js", "swagger-ui.css", "swagger-ui-bundle.js.LICENSE.txt", "LICENSE", "NOTICE")
 
 

@@ -48,7 +48,7 @@ export async function readJson(response) {
 }
 
 /* The spreadsheet library is loaded when the user first saves a spreadsheet. */
-export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.1.js').then(() => window.writeXlsxFile)
+export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.23.js').then(() => window.writeXlsxFile)
 
 /* The same for unpacking an XLSX file, when a manager chooses one at the counter. */
 export const loadUnzip = () => import('/vendor/fflate-0.8.4.js')
@@ -60,4 +60,4 @@ export const loadCharts = () => import('/vendor/echarts-6.1.0.js').then(() => wi
 export const loadQrCode = () => import('/vendor/uqr-0.1.3.js')
 
 /* The same for reading Markdown, when the user first opens a guide. */
-export const loadMarkdown = () => import('/vendor/marked-18.4.5.js')
+export const loadMarkdown = () => import('/vendor/marked-18.4.6.js')

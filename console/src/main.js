@@ -1,5 +1,5 @@
 // Starts the console. It shows the sign-in form, or the menu and the screens that the user has the rights for.
-import zhCn from '/vendor/element-plus-2.14.9.zh-cn.js'
+import zhCn from '/vendor/element-plus-2.14.10.zh-cn.js'
 import { isLocked } from './api.js'
 import { Logo } from './service/brand.js'
 import { ElConfigProvider, createApp, html, ref, watch } from './libraries.js'
