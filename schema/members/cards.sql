@@ -1650,10 +1650,12 @@ END
 $$;
 
 -- Returns the fen that an account and those merged with it can use: balance, packages, and days of memberships.
-CREATE OR REPLACE FUNCTION trib.value_left(of uuid) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+-- trib.membership_value() explains `is_closed`.
+CREATE OR REPLACE FUNCTION trib.value_left(of uuid, is_closed boolean DEFAULT false) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN (SELECT coalesce(sum(principal + bonus), 0) FROM trib.held_by(trib.kin(of)))
-		+ trib.package_value(trib.kin(of)) + trib.membership_value(of);
+		+ trib.package_value(trib.kin(of)) + trib.membership_value(of, is_closed);
 END
 $$;
 
@@ -1670,7 +1672,7 @@ $$;
 -- After a restore, it does nothing until the payout and the stores' returns are booked again.
 CREATE OR REPLACE FUNCTION trib.sweep_closed(a trib.account) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-	fen bigint := trib.value_left(a.account);
+	fen bigint := trib.value_left(a.account, is_closed => true);
 BEGIN
 	IF EXISTS (SELECT FROM trib.card_redo_open WHERE account = a.account)
 		OR EXISTS (SELECT FROM trib.holding WHERE account = a.account AND (principal | bonus) < 0)

@@ -509,15 +509,18 @@ END
 $$;
 
 -- Returns the price of the days that are left of the memberships of an account, and of those merged with it. Savings
--- lower it only after a cancellation, because these days can still be used, or transferred.
-CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid)
+-- lower it only after a cancellation or if `is_closed`, because otherwise these days can still be used, or transferred.
+CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid, is_closed boolean DEFAULT false)
 RETURNS numeric
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
 	RETURN (
-		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today, saved_at_refund)), 0)
+		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today, kept)), 0)
 		FROM trib.chain_today() today, unnest(trib.kin(of)) k,
-			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,
+			coalesce(
+				saved_at_refund, CASE WHEN is_closed THEN trib.saved_by(store, incarnation, seq) END
+			) kept
 	);
 END
 $$;
@@ -570,13 +573,16 @@ $$;
 -- count as their refund. Imported days and those of extensions have no refund, and count at the price of their plan,
 -- but at least as 1 fen each. Without a price, each 30 days or part of them count as 200 yuan, as an act does in
 -- trib.count_award(). Otherwise years of a tier without a plan would be a small account.
-CREATE OR REPLACE FUNCTION trib.membership_value(of uuid)
+--
+-- With `is_closed`, only that counts which another closing would refund to a customer, or end. A period whose price is
+-- used up, by its days or its savings, just runs out.
+CREATE OR REPLACE FUNCTION trib.membership_value(of uuid, is_closed boolean DEFAULT false)
 RETURNS bigint
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	today date := trib.chain_today();
 BEGIN
-	RETURN trib.refundable_memberships(of) + (
+	RETURN trib.refundable_memberships(of, is_closed) + (
 		SELECT coalesce(sum(CASE fen WHEN 0 THEN ceil(unsold / 30.0) * 20000 ELSE greatest(fen, unsold) END), 0)
 		FROM unnest(trib.kin(of)) k,
 			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,
@@ -584,7 +590,7 @@ BEGIN
 			daterange(today, greatest(today, last_day), '(]') ahead,
 			trib.count_all_days(CASE store WHEN 0 THEN paid_days * multirange(ahead) ELSE '{}' END)
 				imported,
-			LATERAL (SELECT free_days + imported) x(unsold),
+			LATERAL (SELECT imported + CASE WHEN is_closed THEN 0 ELSE free_days END) x(unsold),
 			trib.price_of_days(tier, unsold) fen
 		WHERE last_day > today AND last_day >= first_day
 	);

@@ -76,6 +76,21 @@ class Worth(SalonCase):
             self.hq(f"accounts/{account}/member/forget", "value_without_card")
         self.change(self.b, "pin", "support_needed", account=expired, new_pin=THIEFS)
 
+    def test_free_days_of_a_closed_account_open_no_exception(self):
+        account = self.without_card()
+        self.order(self.a, "sales", account=account, membership="gold-week",
+                   tenders=[{"type": "cash", "amount": 14000}])
+        self.chain.wait_booked()
+        self.hq("cards/extend", account=account, days=5)
+        self.pass_days(7)
+        self.chain.wait_at_rest()
+
+        self.hq(f"accounts/{account}/close", 202, cause="customer", expected_amount=0, to="cash")
+        self.chain.wait_at_rest()
+
+        self.assertEqual(self.at_hq("GET", f"accounts/{account}")["status"], "closed")
+        self.assertEqual(self.chain.sql("SELECT evidence FROM trib.exception WHERE kind = 'value_after_closing'"), [])
+
     def test_a_pin_without_proof_moves_and_pays_out_nothing_that_came_later_for_seven_days(self):
         victim, friend = self.new_card(pin=PIN), self.new_card()
         counted = self.top_up(self.a, victim, 10000)
