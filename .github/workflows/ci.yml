@@ -3,7 +3,7 @@
 # The tests keep their chains in /dev/shm, if that has 7 GiB and allows programs.
 #
 # A push or a pull request runs .ci/run. Once a week, and on request, each part of the whole suite runs, and the
-# packages are built.
+# packages are built. The tests use GCC 16, and the packages Debian's compiler.
 name: CI
 
 on:
@@ -55,12 +55,26 @@ jobs:
       options: --privileged --init --tmpfs /dev/shm:rw,exec,size=8g --volume /tmp
     steps:
       - name: Install git, without which the checkout is no repository
-        run: apt-get -qq update && apt-get -qq install ca-certificates git sudo
+        run: apt-get -qq update && apt-get -qq install bzip2 ca-certificates git sudo
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
           fetch-depth: 0 # the age of a part is a number of commits
       - run: chown -R root:root .
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-root-path: /opt/micromamba
+          environment-name: gcc
+          create-args: gcc_impl_linux-64=16
+          init-shell: none
+      - name: Let GCC 16 use Debian's headers and libraries
+        run: |
+          printf '#!/bin/sh\nexec %s --sysroot=/ "$@"\n' /opt/micromamba/envs/gcc/bin/x86_64-conda-linux-gnu-gcc \
+            >/usr/local/bin/gcc
+          chmod +x /usr/local/bin/gcc
       - if: matrix.part == 'ci'
         run: .ci/run
       - if: matrix.part != 'ci'
