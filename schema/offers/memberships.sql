@@ -509,18 +509,15 @@ END
 $$;
 
 -- Returns the price of the days that are left of the memberships of an account, and of those merged with it. Savings
--- lower it only after a cancellation or if `is_closed`, because otherwise these days can still be used, or transferred.
-CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid, is_closed boolean DEFAULT false)
+-- lower it only after a cancellation, because these days can still be used, or transferred.
+CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid)
 RETURNS numeric
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
 	RETURN (
-		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today, kept)), 0)
+		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today, saved_at_refund)), 0)
 		FROM trib.chain_today() today, unnest(trib.kin(of)) k,
-			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,
-			coalesce(
-				saved_at_refund, CASE WHEN is_closed THEN trib.saved_by(store, incarnation, seq) END
-			) kept
+			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 	);
 END
 $$;
@@ -572,17 +569,15 @@ $$;
 -- Returns the fen that the memberships of an account, and of those merged with it, are worth after today. Sold days
 -- count as their refund. Imported days and those of extensions have no refund, and count at the price of their plan,
 -- but at least as 1 fen each. Without a price, each 30 days or part of them count as 200 yuan, as an act does in
--- trib.count_award(). Otherwise years of a tier without a plan would be a small account.
---
--- With `is_closed`, only that counts which another closing would refund to a customer, or end. A period whose price is
--- used up, by its days or its savings, just runs out.
+-- trib.count_award(). Otherwise years of a tier without a plan would be a small account. With `is_closed`, an
+-- extension's days do not count, because no closing pays or ends them.
 CREATE OR REPLACE FUNCTION trib.membership_value(of uuid, is_closed boolean DEFAULT false)
 RETURNS bigint
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	today date := trib.chain_today();
 BEGIN
-	RETURN trib.refundable_memberships(of, is_closed) + (
+	RETURN trib.refundable_memberships(of) + (
 		SELECT coalesce(sum(CASE fen WHEN 0 THEN ceil(unsold / 30.0) * 20000 ELSE greatest(fen, unsold) END), 0)
 		FROM unnest(trib.kin(of)) k,
 			LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m,

@@ -718,15 +718,6 @@ class Savings(MembershipsCase):
 
         self.assertEqual((self.overpaid(year), self.overpaid(its_year)), ([], []))
 
-    def test_a_closed_account_whose_savings_exceed_the_price_opens_no_exception(self):
-        card, _ = self.member()
-        self.shop(self.a, card, 1300000)
-
-        self.close(card, 0)
-        self.chain.wait_at_rest()
-
-        self.assertEqual(self.chain.sql("SELECT evidence FROM trib.exception WHERE kind = 'value_after_closing'"), [])
-
 
 @pytest.mark.extended
 class Failures(MembershipsCase):
