@@ -208,11 +208,12 @@ enum wants_location {
 	WANTS_AT_HQ,
 	WANTS_AT_STORE,
 	WANTS_TRANSFERRED, /* HQ keeps the receipt of a transferred membership */
+	WANTS_RESERVED, /* HQ has it, but only the store that issued it may refund it */
 	WANTS_NOWHERE, /* no such store or receipt */
 };
 struct wants_located {
 	enum wants_location location;
-	uint32_t stream; /* AT_STORE */
+	uint32_t stream; /* AT_STORE, RESERVED */
 	bool is_reachable;
 	uint32_t incarnation; /* these name the receipt's entry */
 	uint64_t seq; /* 0: the books do not know the receipt by the name that was given */

@@ -281,10 +281,11 @@ $$;
 --
 -- An entry that put value onto a card (a top-up or a refund) can be refunded only by the store that took it, which
 -- names it by its entry. A walk-in sale, which has no account, can be refunded only by the store that sold.
+-- For other stores, such a receipt of an earlier host `is_reserved`, and `holder` is its store's active host.
 CREATE OR REPLACE FUNCTION trib.find_receipt(
 	node integer, asker integer, incarnation_no integer, entry bigint, ordered text
 )
-RETURNS TABLE (incarnation integer, seq bigint, holder integer)
+RETURNS TABLE (incarnation integer, seq bigint, holder integer, is_reserved boolean)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	IF entry IS NULL THEN
@@ -342,7 +343,7 @@ BEGIN
 	END IF;
 	IF entry IS NULL THEN
 		RETURN QUERY
-		SELECT NULL::integer, NULL::bigint, trib.holder_of(node, i.incarnation)
+		SELECT NULL::integer, NULL::bigint, trib.holder_of(node, i.incarnation), false
 		FROM trib.incarnation i
 		WHERE i.store = node AND i.state = 'active';
 		RETURN;
@@ -359,13 +360,16 @@ BEGIN
 	);
 
 	IF trib.is_active(holder) OR holder = 0 THEN
-		RETURN QUERY SELECT incarnation_no, entry, holder;
+		RETURN QUERY SELECT incarnation_no, entry, holder, false;
 	ELSE
 		RETURN QUERY
-		SELECT incarnation_no, entry, 0
+		SELECT incarnation_no, entry, coalesce(trib.holder_of(node, i.incarnation), 0), NOT may_take
 		FROM trib.entry_at(node, incarnation_no, entry) e
-		WHERE (e.kind = trib.kind_no('sale') AND e.account IS NOT NULL
-			OR e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund')) AND asker = node)
+		CROSS JOIN LATERAL (
+			SELECT asker = node OR e.kind = trib.kind_no('sale') AND e.account IS NOT NULL
+		) x(may_take)
+		LEFT JOIN trib.incarnation i ON NOT may_take AND i.store = node AND i.state = 'active'
+		WHERE e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund')) AND (may_take OR i.store IS NOT NULL)
 			AND NOT EXISTS (
 				SELECT FROM trib.quarantine q
 				WHERE (q.store, q.incarnation, q.seq) = (node, incarnation_no, entry)

@@ -228,6 +228,8 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 			ev.located.stream = s->index;
 			ev.located.is_reachable = streams_may_recall(h, s);
 		}
+		if (s != NULL && pg_bool(rows, 0, BY_NUMBER_IS_RESERVED))
+			ev.located.location = WANTS_RESERVED;
 		if (!pg_null(rows, 0, BY_NUMBER_RECEIVER))
 			ev.located.location = WANTS_TRANSFERRED;
 	}

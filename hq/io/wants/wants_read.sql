@@ -5,7 +5,7 @@ CASE WHEN s.store <> @asker::int4 THEN
 END
 
 -- name: by_number(store_code, asker, incarnation, seq)
--- columns: store, incarnation, seq, holder, receipts_left, receiver
+-- columns: store, incarnation, seq, holder, is_reserved, receipts_left, receiver
 -- Finds a receipt by the number of its entry.
 SELECT s.store, r.*, {RECEIPTS_LEFT}, trib.membership_receiver(s.store, r.incarnation, r.seq)
 FROM trib.store s, trib.find_receipt(s.store, @asker::int4, @incarnation::int4, @seq::int8, NULL) r

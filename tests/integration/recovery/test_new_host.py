@@ -155,7 +155,7 @@ class NewHost(IncarnationsCase):
         cup = self.order(self.host, "points/redemptions", card_no=cards[1], points=5, item="a cup")
         new = self.next_host()
 
-        self.refund(self.other, top_ups[0], "unknown_order")
+        self.assertIn(self.code, self.refund(self.other, top_ups[0], "insufficient_here")["error"]["message"]["en"])
         self.assertEqual(self.refund(new, top_ups[0], card_no=cards[0])["amount"], 500)
         self.assertEqual(self.cancel(new, top_ups[1], "top_up", card_no=cards[0])["amount"], 500)
         self.assertEqual(self.cancel(new, paid_back, "refund")["amount"], 500)
