@@ -417,8 +417,9 @@ class Member:
         return awarded | {p.tier for p in self.unfinished(day) if p.holds_on(day)}
 
     def paid_days(self, day):
-        """(tier, date) from that day on."""
-        return [(p.tier, date) for p in self.queue() for date in p.dates()[:p.days] if day <= date <= p.last_day]
+        """(tier, date) from that day on. The day of a refund is none: it lasts only while a later period waits."""
+        return [(p.tier, date) for p in self.queue() for date in p.dates()[:p.days]
+                if day <= date <= p.last_day and date != p.ended_on]
 
     def pausable(self, day):
         return ([p for p in self.unfinished(day) if not p.given_on and (p.days_kept is None or p.last_day > p.ended_on)]

@@ -225,20 +225,20 @@ class RandomMembers(TableCase):
         self.differences = differences
 
     def check_exceptions(self):
-        """An open exception about a member fails that member's seed, which then shows its history. Only one is right:
-        the cancel of an earlier period's order moves a refunded period forward, into days that are over."""
+        """An open exception about a member fails that member's seed, which then shows its history. Only the cancel of
+        a period's order rightly opens one: it may pay back savings, or move a refunded period into past days."""
         rows = self.chain.sql("SELECT account, kind, evidence FROM trib.exception"
                               " WHERE state <> 'closed' AND account IS NOT NULL")
 
-        def has_moved(m, txn):
+        def follows_cancel(m, txn):
             return any(earlier.is_cancelled and earlier.tier == p.tier for i, p in enumerate(m.periods)
-                       if p.sale and p.sale.txn == txn for earlier in m.periods[:i])
+                       if p.sale and p.sale.txn == txn for earlier in m.periods[:i + 1])
 
         def check(s):
             for m in s.members:
                 expect(f"{m.label}, exceptions", [
                     (kind, evidence) for account, kind, evidence in rows if account in map(as_uuid, m.kin)
-                    and not (kind == "used_days_refunded" and has_moved(m, json.loads(evidence)["sale"]))], [])
+                    and not (kind == "used_days_refunded" and follows_cancel(m, json.loads(evidence)["sale"]))], [])
 
         self.each(check)
 
