@@ -115,7 +115,8 @@ class RandomMembers(TableCase):
         self.assertEqual(self.chain.sql("SELECT * FROM book.liability"), [])
         self.assertEqual(self.chain.sql("SELECT kind, evidence FROM book.exception"
                                         " WHERE state <> 'closed' AND kind NOT IN"
-                                        " ('day_not_closed', 'books_restored', 'audit_log_cut')"), [])
+                                        " ('day_not_closed', 'books_restored', 'audit_log_cut')"
+                                        " AND kind <> 'used_days_refunded'"), [])  # check_exceptions() judges these
         status, output = self.chain.tribctl_status("books", "check", "--full")
         self.assertEqual(status, 0, output)
 
