@@ -61,8 +61,9 @@ class HistoryCase(Cards, IncarnationsCase):
     @contextlib.contextmanager
     def journal_hidden(self):
         """No account finds its present entries in the journal meanwhile. The reports' worker would miss those that
-        it has not summed."""
+        it has not summed, and the dashboard's would count them as walk-in sales."""
         self.chain.wait_at_rest(with_reports=True)
+        self.chain.sql("SELECT trib.sum_slots()")
         self.chain.sql("CREATE TABLE public.hidden AS SELECT store, incarnation, first_seq, account FROM trib.journal;"
                        " UPDATE trib.journal SET account = NULL")
         try:
