@@ -42,7 +42,7 @@ class Books(unittest.TestCase):
         cls.till("0101", "/v1/refunds", {"order_no": "r2",
                                          "of": {"store": "0101", "order_no": "s1-1"}})
         cls.undo()
-        cls.chain.wait_at_rest()
+        cls.chain.wait_at_rest(with_reports=True)  # or the reports' worker could copy a balance that a test alters
 
     @classmethod
     def undo(cls):
