@@ -307,6 +307,7 @@ class Refunds(RefundCase):
         self.gateways.faults[payment["payment_ref"]] = "close"
         (held,) = self.wait_refunds(payment, "held", step_s=70)
         self.gateways.faults.clear()
+        self.pass_time(70)  # the gateway refuses a request that follows the last one too soon
         self.decide("release", held)
         self.wait_refunds(payment, "refunded", step_s=70)
 
