@@ -26,7 +26,7 @@ class DailyProof(IncarnationsCase):
         return f"account = (SELECT account FROM trib.card WHERE {self.chain.is_card(card)})"
 
     def check(self, *more):
-        self.chain.wait_at_rest(self.host, self.other)
+        self.chain.wait_at_rest(self.host, self.other, with_reports=True)
         status, _, answer = http(f"{self.chain.hq()['url']}/v1/books/check", "POST", self.chain.hq()["token"],
                                  {"full": bool(more)}, None, 120)
         self.assertEqual(status, 200, answer)
@@ -102,6 +102,7 @@ class DailyProof(IncarnationsCase):
         with self.seeded(change.format("-"), change.format("+")):
             self.sell(self.host, self.old, 100)
             self.finds("holding")
+        self.sell(self.host, self.old, 100)  # the members' list may have copied the wrong balance, and copies it anew
         self.finds()
 
     def test_it_finds_a_row_that_ingest_has_not_written(self):
