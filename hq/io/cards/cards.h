@@ -78,6 +78,12 @@ void cards_read_note(const struct hqd *h, const Trib__V1__DownMessage *m, json_t
 /* Save these entries in the database until they can be booked again. Takes the array. */
 void cards_state_redo(json_t *redo, struct down_op *op);
 
+/* Fill *ret with the terms of a package's lot, and return it. An effect needs them, so that reports and card histories
+ * keep the package apart from the balance (EN1). They are in five columns from `first` on: item, per_use, last_day,
+ * issued_principal and issued_bonus. *ret borrows the rows. Returns NULL if the item is null. */
+Trib__V1__LotTerms *cards_read_terms(const PGresult *rows, int row, int first, int64_t lot,
+				     Trib__V1__LotTerms *ret);
+
 /* What an entry with a decision changes in the tables, as a new trib.card_item. */
 json_t *cards_item_of(const Trib__V1__Entry *e);
 

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/ledger/items.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
 #include "common/io/pg/db.h"
@@ -40,11 +39,7 @@ enum {
 	PIN,
 	SLICES,
 	PAUSE,
-	ITEM,
-	PER_USE,
-	LAST_DAY,
-	ISSUED_PRINCIPAL,
-	ISSUED_BONUS
+	TERMS /* the first of five */
 };
 
 struct row {
@@ -142,24 +137,6 @@ static void take_slices(char *text, Trib__V1__Entry *e, uint64_t ret_follows[SLI
 	}
 }
 
-/* Give the effect the terms of the package that goes back, so that reports can recognise it. It borrows t. */
-static void name_package(const struct row *r, Trib__V1__SliceEffect *s, Trib__V1__LotTerms *t)
-{
-	const struct lot_item item = { .per_use = pg_int(r->rows, r->at, PER_USE),
-				       .last_day =
-					       text_of(r, LAST_DAY) != NULL ?
-						       (int32_t)pg_int(r->rows, r->at, LAST_DAY) :
-						       LOT_NEVER };
-
-	trib__v1__lot_terms__init(t);
-	t->issuer = lot_issuer(s->lot);
-	t->principal = pg_int(r->rows, r->at, ISSUED_PRINCIPAL);
-	t->bonus = pg_int(r->rows, r->at, ISSUED_BONUS);
-	t->has_bonus = t->bonus != 0;
-	item_put(t, text_of(r, ITEM), &item);
-	s->terms = t;
-}
-
 /* Slices or a debt leave the account. */
 static void add_leaving(const struct row *r, struct card_batch *b)
 {
@@ -174,8 +151,9 @@ static void add_leaving(const struct row *r, struct card_batch *b)
 	take_slices(PQgetvalue(r->rows, r->at, SLICES), &e, follows);
 	moved.n_follows = e.n_effects;
 	moved.follows = follows;
-	if (text_of(r, ITEM) != NULL)
-		name_package(r, e.effects[0], &terms);
+	if (text_of(r, TERMS) != NULL)
+		e.effects[0]->terms =
+			cards_read_terms(r->rows, r->at, TERMS, e.effects[0]->lot, &terms);
 	moved.into = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)r->root };
 	moved.points_owed = pg_int(r->rows, r->at, POINTS);
 	moved.has_points_owed = moved.has_holder = moved.points_owed != 0;

@@ -2,6 +2,7 @@
  * group of ingest. */
 #include <stdlib.h>
 
+#include "common/core/ledger/items.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
@@ -60,6 +61,32 @@ void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib_
 	trib__v1__entry__init(ret);
 	cards_set_id(&ret->has_account, &ret->account, account);
 	ret->decision = d;
+}
+
+Trib__V1__LotTerms *cards_read_terms(const PGresult *rows, int row, int first, int64_t lot,
+				     Trib__V1__LotTerms *ret)
+{
+	enum {
+		ITEM,
+		PER_USE,
+		LAST_DAY,
+		ISSUED_PRINCIPAL,
+		ISSUED_BONUS
+	};
+	struct lot_item item = { .per_use = pg_int(rows, row, first + PER_USE),
+				 .last_day = LOT_NEVER };
+
+	if (pg_null(rows, row, first + ITEM))
+		return NULL;
+	if (!pg_null(rows, row, first + LAST_DAY))
+		item.last_day = (int32_t)pg_int(rows, row, first + LAST_DAY);
+	trib__v1__lot_terms__init(ret);
+	ret->issuer = lot_issuer(lot);
+	ret->principal = pg_int(rows, row, first + ISSUED_PRINCIPAL);
+	ret->bonus = pg_int(rows, row, first + ISSUED_BONUS);
+	ret->has_bonus = ret->bonus != 0;
+	item_put(ret, PQgetvalue(rows, row, first + ITEM), &item);
+	return ret;
 }
 
 json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)

@@ -3,7 +3,6 @@
  * the chain's loss, never a member's. Called by recovery_job.c. */
 #include <stdlib.h>
 
-#include "common/core/ledger/items.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/recovery/recovery_private.h"
 #include "hq/io/recovery/recovery_settle.sql.h"
@@ -20,25 +19,6 @@ enum {
 	COLLECTED,
 	N_COLUMNS
 };
-
-/* The terms of the row's lot, in *ret. Reports and card histories need them to keep a package apart from the
- * balance (EN1). NULL: the lot has no item. */
-static Trib__V1__LotTerms *terms_of(const PGresult *r, int row, Trib__V1__LotTerms *ret)
-{
-	if (pg_null(r, row, SHORT_ITEM))
-		return NULL;
-	trib__v1__lot_terms__init(ret);
-	ret->issuer = lot_issuer(pg_int(r, row, SHORT_LOT));
-	ret->principal = pg_int(r, row, SHORT_ISSUED_PRINCIPAL);
-	ret->bonus = pg_int(r, row, SHORT_ISSUED_BONUS);
-	ret->has_bonus = ret->bonus != 0;
-	item_put(ret, PQgetvalue(r, row, SHORT_ITEM),
-		 &(struct lot_item){ .per_use = pg_int(r, row, SHORT_PER_USE),
-				     .last_day = pg_null(r, row, SHORT_LAST_DAY) ?
-							 LOT_NEVER :
-							 (int32_t)pg_int(r, row, SHORT_LAST_DAY) });
-	return ret;
-}
 
 /* Let the entry take its slice from the pool of `kin`. It needs no note: another recovery finds the same. */
 static int add_moved(struct own_entries *own, Trib__V1__Entry e, uint8_t *kin)
@@ -82,7 +62,7 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 	if (!pg_null(r, row, KIN))
 		return add_moved(own, e, kin);
 	if (holder == 0) {
-		slice.terms = terms_of(r, row, &terms);
+		slice.terms = cards_read_terms(r, row, SHORT_ITEM, slice.lot, &terms);
 		e.body_case = TRIB__V1__ENTRY__BODY_MADE_GOOD;
 		e.made_good = &made_good;
 		return own_entries_post(own, &e, &why);

@@ -7,12 +7,12 @@ FROM unnest(@holders::int4[], @collectors::int4[], @accounts::uuid[], @lots::int
 	AS d(holder, collector, account, lot, unit, p, b, kin, collected)
 
 -- name: short
--- columns: holder, collector, account, lot, unit, principal, bonus, kin, collected, issued_principal, issued_bonus,
---   item, per_use, last_day
+-- columns: holder, collector, account, lot, unit, principal, bonus, kin, collected, item, per_use, last_day,
+--   issued_principal, issued_bonus
 -- The next rows of trib.pool_short, with the terms of their lots, and of trib.debt_short. Entries about cards are
 -- booked again first.
 SELECT s.holder, s.collector, s.account, s.lot, s.unit, s.principal, s.bonus, s.kin, 0,
-	p.issued_principal, p.issued_bonus, t.item, t.per_use, t.last_day - date '1970-01-01'
+	t.item, t.per_use, t.last_day - date '1970-01-01', p.issued_principal, p.issued_bonus
 FROM trib.pool_short s
 JOIN trib.holding p ON (p.account, p.lot, p.node, p.unit) = (s.account, s.lot, 0, s.unit)
 LEFT JOIN trib.lot_terms t ON t.lot = s.lot
