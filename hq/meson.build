@@ -178,6 +178,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/cards/ask.c',
   'io/cards/cancel.c',
   'io/cards/change.c',
+  'io/cards/recoupment.c',
   'io/cards/coupons.c',
   'io/cards/due.c',
   'io/cards/import.c',

@@ -297,6 +297,7 @@ static void on_may_decide(struct hqd *h)
 	facts_send_due(h);
 	usual_stores_wake(h);
 	refills_wake(h);
+	recoupment_wake(h);
 	member_news_send(h);
 	settings_announce_due(h);
 	fleet_changed(h); /* a restore stops the upgrade */

@@ -52,7 +52,8 @@ INSERT INTO trib.kind (kind, name) VALUES
 	(122, 'issued'),
 	(123, 'booked_out'),
 	(124, 'coupon_issued'),
-	(125, 'rewarded');
+	(125, 'rewarded'),
+	(126, 'recouped');
 
 CREATE TABLE trib.total_kind (LIKE trib.kind INCLUDING ALL);
 INSERT INTO trib.total_kind (kind, name) VALUES

@@ -85,7 +85,10 @@
  *       reported. A snapshot puts back the count of skips, so a fixed skip could reach the lost numbers again.
  *  MD22 If a former relay has pruned messages that the books lack, their down log stays closed until the host is
  *       linked, also across HQ's restarts. The store's own relay may never have seen those messages, and HQ would
- *       break MD2. */
+ *       break MD2.
+ *  MD23 If HQ has handed out value before a lost grant of the same slice came back, it takes what the pool then lacks
+ *       from the account's remaining value. Otherwise the member would keep a balance that they have spent. The chain
+ *       bears only what the account no longer has, and no later top-up pays for that. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

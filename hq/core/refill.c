@@ -61,7 +61,8 @@ bool refill_is_caused_by(const Trib__V1__Entry *e, int32_t usual_store)
 	case TRIB__V1__ENTRY__BODY_REVERSAL:
 	case TRIB__V1__ENTRY__BODY_MOVED:
 	case TRIB__V1__ENTRY__BODY_REWARDED:
-	case TRIB__V1__ENTRY__BODY_ADJUSTED: /* for which HQ may have recalled everything */
+	case TRIB__V1__ENTRY__BODY_ADJUSTED: /* for these two, HQ may have recalled everything */
+	case TRIB__V1__ENTRY__BODY_RECOUPED:
 		return true;
 	case TRIB__V1__ENTRY__BODY_SLICES_RETURNED:
 		return e->node != usual_store && !e->slices_returned->has_recall_seq &&

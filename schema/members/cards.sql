@@ -1305,7 +1305,7 @@ BEGIN
 			FROM trib.account a
 			WHERE a.account = trib.root(due.account) AND a.status = 'closed';
 			PERFORM trib.sweep_giver(due.account) WHERE due.what = 'sweep';
-		WHEN 'pay_out' THEN
+		WHEN 'pay_out', 'recoup' THEN
 			PERFORM trib.adjust(i) WHERE cardinality(i.slices) > 0;
 		WHEN 'sweep' THEN
 			PERFORM trib.sweep(i);
@@ -1408,9 +1408,9 @@ RETURNS void LANGUAGE sql AS $$
 	SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal
 $$;
 
--- Applies the slices of an adjustment, a payout, a refund, or the cancellation of a package. They are what leaves the
--- pool, so they are negative where the pool gets something. An adjustment makes a new lot of that, and a refund makes
--- the one that `lot` names, whose issuer bears its bonus.
+-- Applies the slices of an adjustment, a payout, a recoupment, a refund, or the cancellation of a package. They are
+-- what leaves the pool, so they are negative where the pool gets something. An adjustment makes a new lot of that, and
+-- a refund makes the one that `lot` names, whose issuer bears its bonus.
 -- Raises TB002 if the pool has less than was read.
 CREATE OR REPLACE FUNCTION trib.adjust(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE

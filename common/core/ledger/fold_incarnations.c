@@ -122,13 +122,41 @@ const struct entry_kind kind_booked_late = {
 
 /* ---- what the pool lacked after HQ was restored ---- */
 
-static int fold_made_good(struct folding *f)
+static int post_loss(struct folding *f)
 {
-	int r = fold_released(f);
+	int r = 0;
 
 	for (size_t i = 0; i < f->e->n_effects && r == 0; i++)
 		r = fold_missing(f, f->e->effects[i], 0, true);
 	return r;
 }
 
+static int fold_made_good(struct folding *f)
+{
+	int r = fold_released(f);
+
+	return r < 0 ? r : post_loss(f);
+}
+
 const struct entry_kind kind_made_good = { .moves_value = true, .fold = fold_made_good };
+
+static const char *recouped_fault(const Trib__V1__Entry *e)
+{
+	return e->decision != NULL && e->recouped->account.len == ACCOUNT_ID_BYTES ?
+		       NULL :
+		       "names no decision, or no account";
+}
+
+/* Its effects are negative, so it lowers the chain's loss. */
+static int fold_recouped(struct folding *f)
+{
+	return f->value_in + f->points_in == 0 && f->e->points_owed == 0 ?
+		       post_loss(f) :
+		       fold_refuse(f, "must only take from the pool");
+}
+
+const struct entry_kind kind_recouped = {
+	.moves_value = true,
+	.fault = recouped_fault,
+	.fold = fold_recouped,
+};

@@ -47,6 +47,7 @@
 	X(FENCED, fenced)                           \
 	X(RELEASED, released)                       \
 	X(MADE_GOOD, made_good)                     \
+	X(RECOUPED, recouped)                       \
 	X(BOOKED_LATE, booked_late)                 \
 	X(STORE_CLOSED, store_closed)               \
 	X(REDATED, redated)                         \

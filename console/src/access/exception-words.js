@@ -154,7 +154,12 @@ const ADVICE = {
     'Run import back again, and enter the difference in the old system.',
   ],
   taken_over_twice: TAKE_OFF,
-  granted_twice: LOSS,
+  granted_twice: [
+    '会员重复得到的余额，总部会在持有余额的门店联网后从卡内扣回。显示“已追回”后仍有的差额由连锁企业承担，请告知财务。提前关闭则不再扣回。',
+    'HQ takes back what the member has received twice, as soon as the stores that hold the balance are online. Once ' +
+      'this shows what came back, the rest is the chain’s loss: notify finance. If you close it earlier, the member ' +
+      'keeps the value.',
+  ],
   transferred_twice: [
     '次卡归后一位接收人所有。请告知该会员，并向转出人核实。',
     'The later receiver keeps the package. Tell this member, and ask the giver who should have it.',

@@ -64,6 +64,9 @@ void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
 void cards_do_due(struct hqd *h);
 void refills_wake(struct hqd *h);
 
+/* Call this when HQ may decide again, and after a recovery has booked a loss. */
+void recoupment_wake(struct hqd *h);
+
 /* Call this after a booking that may change a usual store, or make a refill due. */
 void usual_stores_wake(struct hqd *h);
 

@@ -182,6 +182,8 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 				    "slices", cards_slices_of(e)));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
 		sqljson_set(item, json_pack("{s:s}", "what", "adjust"));
+	if (e->body_case == TRIB__V1__ENTRY__BODY_RECOUPED)
+		sqljson_set(item, json_pack("{s:s}", "what", "recoup"));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
 		sqljson_set(item,
 			    json_pack("{s:s, s:I}", "what",

@@ -105,7 +105,7 @@ static void expect_decision(struct check_run *c, const Trib__V1__Entry *e)
 			    FIELDS("lot", "account", "expires", "asker", "rule", "request", "by",
 				   "reason"));
 	else if (strcmp(what, "reward") != 0 && strcmp(what, "pay_out") != 0 &&
-		 strcmp(what, "sweep") != 0)
+		 strcmp(what, "sweep") != 0 && strcmp(what, "recoup") != 0)
 		expect_item(c,
 			    (struct check_row){ "card_decision",
 						.day = (int32_t)(e->decision->at_ms / DAY_MS) },

@@ -193,6 +193,7 @@ static void on_saved(void)
 	sqltext_finish(&recovery_job.saved);
 	sqltext_add(&recovery_job.saved, recovery_job.saving.data);
 	cards_do_due(recovery_job.h); /* some of its work waits for the recovery's end */
+	recoupment_wake(recovery_job.h);
 }
 
 static const struct recovery_job_task save = { .fill = fill_save, .committed = on_saved };

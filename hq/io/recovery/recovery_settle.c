@@ -1,6 +1,7 @@
 /* Settles what does not add up when recovery has got everything back. A release leaves no down
  * message, so only the grants that followed it show that it was made. What is missing even then is
- * the chain's loss, never a member's. Called by recovery_job.c. */
+ * booked as the chain's loss; cards/recoupment.c then takes back what a member has received twice.
+ * Called by recovery_job.c. */
 #include <stdlib.h>
 
 #include "hq/io/cards/cards.h"
@@ -120,6 +121,11 @@ static int fill(struct down_op *op)
 	return r;
 }
 
+static void on_settled(void)
+{
+	recoupment_wake(recovery_job.h);
+}
+
 static int bind_collected(struct sqltext *ret)
 {
 	const struct hq_stream *s = recovery_job.stream;
@@ -141,4 +147,6 @@ const struct recovery_job_task recovery_job_pass_collected = { .query = collecte
 							       .bind = bind_collected,
 							       .fill = fill };
 const struct recovery_job_task recovery_job_move_back = { .query = surplus_sql, .fill = fill };
-const struct recovery_job_task recovery_job_settle = { .query = short_sql, .fill = fill };
+const struct recovery_job_task recovery_job_settle = { .query = short_sql,
+						       .fill = fill,
+						       .committed = on_settled };

@@ -57,6 +57,8 @@ static void add_granted(struct wants_rows *t, const struct wants_write *x)
 	e.effects = list;
 	body.want = g->want;
 	body.has_is_for_sale = body.is_for_sale = x->is_for_sale;
+	body.has_decided_ms = t->is_again;
+	body.decided_ms = x->message->wall_ms;
 	own_entries_add(&t->own, &e);
 	free(effects);
 	free(list);

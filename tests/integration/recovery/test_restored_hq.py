@@ -148,7 +148,7 @@ class AfterABusyDay(RestoreCase):
 @pytest.mark.without_refills("it arranges what the pool has when the backup is made")
 class WithAnOfflineRegion(RestoreCase):
 
-    def test_a_user_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):
+    def test_a_user_goes_on_and_what_is_granted_twice_is_taken_back(self):
         chain = self.chain
         pooled, card = self.card(self.a, 101000), self.card(self.c, 1000)  # a keeps 100000
         wait_until(lambda: chain.sql("SELECT 1 FROM trib.holding WHERE node = 0 AND principal = 1000"))
@@ -182,5 +182,6 @@ class WithAnOfflineRegion(RestoreCase):
         wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()))
         wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "ended")
         self.spend(unknown, card, 700)
-        self.prove("books_restored", "audit_log_cut", "granted_twice", loss=600)
-        self.assertEqual((self.of_card(pooled), self.of_card(card)), (100000, 0))
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'granted_twice' AND state = 'closed'"))
+        self.prove("books_restored", "audit_log_cut")
+        self.assertEqual((self.of_card(pooled), self.of_card(card)), (99400, 0))
