@@ -431,6 +431,7 @@ class Chain:
             what = tr("did not become ready", "未能就绪")
             raise ChainError(f"{node['name']} {what}\n{log}:\n{tail(log)}")
         node["url"] = self._url(node["endpoints"]["http"])
+        self._note_admin_token(node)
         # HQ answers calls even without its database. We need it only when it has read its state.
         if node["section"] == "hq" and (not wait_until(lambda: self._hq_is_ready(node) or running.pid is None,
                                                        START_SECONDS) or running.pid is None):
@@ -473,6 +474,16 @@ class Chain:
         with open(os.path.join(node["data"], "admin.token"), encoding="ascii") as f:
             return f.read().strip()
 
+    def _note_admin_token(self, node):
+        """A daemon reads admin.token when it starts, and makes a new one if the file is gone. While the token stays
+        the same, a user's token that a test has put in its place stays too."""
+        try:
+            token = self._admin_token(node)
+        except FileNotFoundError:  # trib-crm has none
+            return
+        if token != node.get("token_at_start"):
+            node["token_at_start"] = node["admin_token" if node["section"] == "store" else "token"] = token
+
     def _start_link(self, node, above):
         """Start the proxy in a node's link, and point the node to it."""
         target = above["endpoints"]["listen"].removeprefix("tcp://")
@@ -501,7 +512,6 @@ class Chain:
         say("chain: starting HQ", "chain：启动总部")
         hq = self._new_hq("hq", postgres)
         self._start_node(hq)
-        hq["token"] = self._admin_token(hq)
         self.state["hq"] = hq
 
     def _create_relay(self, region):
@@ -516,7 +526,6 @@ class Chain:
         self._start_link(relay, hq)
         self._enroll(relay, self._issue_region_code(region), "hq", hq)
         self._start_node(relay)
-        relay["token"] = self._admin_token(relay)
         self.state["relays"].append(relay)
 
     def _issue_region_code(self, region, *options):
@@ -543,7 +552,6 @@ class Chain:
         self._start_link(store, relay)
         self._enroll(store, enrol, "relay", relay)
         self._start_node(store)
-        store["admin_token"] = self._admin_token(store)
         store["token"] = self._pair_lane(store, "--lane", "1", "--manager")
         return store
 

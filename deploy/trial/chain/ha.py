@@ -359,6 +359,8 @@ class HaChain(Chain):
         if not wait_until(lambda: running.pid is None or self._has_started(node), seconds, every=0.1) or \
                 running.pid is None:
             raise ChainError(f"{node['name']} {tr('did not become ready', '未能就绪')}\n{log}:\n{tail(log)}")
+        if node["section"] == "hq":
+            self._note_admin_token(node)
 
     def kill(self, node):
         """A PostgreSQL node is killed with its Patroni, which would otherwise restart it."""

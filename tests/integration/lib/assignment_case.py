@@ -22,7 +22,6 @@ class RelayChain(Chain):
         self._enroll(new, self.tribctl("region", "replace", str(region), *options, *WHY)["code"], "hq",
                      self.hq())
         self._start_node(new)
-        new["token"] = self._admin_token(new)
         self.state["relays"] = [new if r is old else r for r in self.state["relays"]]
         self._save()
         wait_until(lambda: self.tribctl("region", "show", str(region))["state"] == "online",

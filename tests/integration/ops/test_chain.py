@@ -186,7 +186,7 @@ class Lifecycle(unittest.TestCase):
         self.assertEqual(status, 201, answer)
 
     def check_env(self, known):
-        """The variables work for tribctl (HQ, a store's administrator) and for psql."""
+        """The variables work for tribctl (HQ, a relay, a store's administrator) and for psql."""
         def run(command, *options):
             done = subprocess.run(
                 ["bash", "-c", '. <("$0" env --dir "$1" "${@:3}") && eval "$2"', CHAIN, self.dir,
@@ -196,6 +196,7 @@ class Lifecycle(unittest.TestCase):
 
         tribctl = os.path.join(known["build"], "ctl/tribctl")
         self.assertIn("0201", run(f"{tribctl} store list"))
+        self.assertIn("0101", run(f"{tribctl} region show", "--region", "1"))
         self.assertIn("code", run(f"{tribctl} -o json lane pair --lane 3", "--admin"))
         self.assertEqual(run("psql -Atc 'select count(*) from book.card'"), "1\n")
 
@@ -276,8 +277,11 @@ class Lifecycle(unittest.TestCase):
                              "PGUSER PGDATABASE PGTARGETSESSIONATTRS\n"))
         self.assertIn("no chain is running in", errors)
 
+        for node in (known["hq"], known["relays"][0], known["stores"][0]):  # each daemon then makes a new token
+            os.remove(os.path.join(node["data"], "admin.token"))
         status, _, errors = chain("up", "--dir", self.dir)
         self.assertEqual(status, 0, errors)
+        self.check_env(known)
         self.assertIn(f"continuing the chain in {self.dir}; remove the folder", errors)
         self.check_edited(config, edit)
         with open(os.path.join(self.dir, "chain.json"), encoding="utf-8") as f:
