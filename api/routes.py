@@ -56,6 +56,7 @@ FORMATS = {  # of strings: (the validator's constant, the most characters, what 
     "store-code": STORE_CODE,
     "store": STORE_CODE,
     "card-number": ("CARD_NUMBER", 64, PRINTABLE),
+    "not-blank": ("NOT_BLANK", None, ("必须填写，不能只有空格", "must not be empty or only spaces")),
     "password": ("PLAIN", None, None),
     None: ("PLAIN", None, None),
 }

@@ -1009,6 +1009,7 @@ components:
 
     Reason:
       type: string
+      format: not-blank
       minLength: 1
       maxLength: 200
       description: Why this is done. The audit log keeps it.

@@ -27,6 +27,23 @@ const struct schema_property *schema_find(const struct schema *object, const cha
 
 /* ---- strings ---- */
 
+/* Whether a text has only Unicode's white space, and characters without width. */
+static bool is_blank(const char *text)
+{
+	static const char blanks[] =
+		" \t\n\v\f\r\u00a0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009"
+		"\u200a\u200b\u200c\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff";
+
+	for (size_t bytes; *text != '\0'; text += bytes) {
+		bytes = 1;
+		while (((unsigned char)text[bytes] & 0xc0) == 0x80)
+			bytes++;
+		if (memmem(blanks, sizeof(blanks), text, bytes) == NULL)
+			return false;
+	}
+	return true;
+}
+
 bool schema_has_format(const char *text, enum schema_format format)
 {
 	uint8_t account[ACCOUNT_ID_BYTES];
@@ -43,6 +60,8 @@ bool schema_has_format(const char *text, enum schema_format format)
 		return store_code_is_valid(text);
 	case SCHEMA_CARD_NUMBER:
 		return body_is_in_charset(text, strlen(text), BODY_PRINTABLE);
+	case SCHEMA_NOT_BLANK:
+		return !is_blank(text);
 	case SCHEMA_PLAIN:
 		break;
 	}

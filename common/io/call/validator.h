@@ -27,6 +27,7 @@ enum schema_format {
 	SCHEMA_ACCOUNT,
 	SCHEMA_STORE_CODE,
 	SCHEMA_CARD_NUMBER, /* if Tributary has made it, its check digit must fit */
+	SCHEMA_NOT_BLANK, /* it has more than white space */
 };
 
 struct schema_pattern { /* compiled at its first use */

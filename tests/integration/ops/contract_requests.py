@@ -178,6 +178,10 @@ class Requests:
             elif len(place) == 2:
                 yield place, b"\xff" * 30
 
+    def blank_reasons(self):
+        return [(place, text) for place, _ in self._arguments("string") if place[-1] == "reason"
+                for text in (" ", "\u3000", " \u00a0\u3000\u200b")]
+
     def unknown_stores(self):
         return [(place, "9999") for place, schema in self._arguments("string")
                 if place == ("query", "store") or schema.get("format") == "store"]

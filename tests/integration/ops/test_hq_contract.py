@@ -158,6 +158,9 @@ class Calls(HqCase):
     def test_an_overlong_argument_is_refused(self):
         self.assert_refused(Requests.overlong, 400, "bad_value", 500)
 
+    def test_a_reason_of_only_white_space_is_refused(self):
+        self.assert_refused(Requests.blank_reasons, 400, "bad_value", 150)
+
     def test_a_number_out_of_range_is_refused(self):
         self.assert_refused(Requests.out_of_range, 400, "bad_value", 200)
 
