@@ -16,6 +16,16 @@ import { StoresToday, refundedAtTills, relayAdvice } from '../stores/stores.js'
 
 /* Title and detail of each kind of task. `store` is the first store or article that the task is about. */
 const TASKS = {
+  proof_failed: n => [
+    t(`账目核对发现 ${n} 处差异`, `The books check found differences: ${n}`),
+    t('请暂停月结，并通知运维人员', 'Close no month, and notify the sysadmin'),
+  ],
+  proof_unfinished: () => [t('账目核对未能完成', 'The books check did not finish'), t('请重新核对', 'Run it again')],
+  proof_overdue: () => [t('账目核对已逾期', 'The books check is overdue'), t('请立即核对', 'Run it now')],
+  proof_full_overdue: () => [
+    t('全量账目核对已逾期', 'The full books check is overdue'),
+    t('请点“全量核对”', 'Click “Full check”'),
+  ],
   exception: n => [t(`${n} 个异常待处理`, `Open exceptions: ${n}`), t('请优先处理最早的异常', 'Start with the oldest')],
   relay_offline(n, name, link) {
     const region = regionName(new URLSearchParams(link.split('?')[1]).get('region'), name)

@@ -1,4 +1,4 @@
-/* What the nightly proof needs of the checks that HQ runs in child processes. */
+/* Starts the checks that HQ runs in child processes, and reads their results. */
 #ifndef TRIB_HQ_API_CHECK_H
 #define TRIB_HQ_API_CHECK_H
 
@@ -16,5 +16,8 @@ bool checks_is_unfinished(void);
 
 /* Read a file of the data folder in which a check has kept its result. Returns a new reference, or NULL. */
 json_t *checks_read_kept(const struct hqd *h, const char *file);
+
+/* nightly_proof.c: the task for Today if the last proof has failed or is overdue, as a new list of at most one. */
+json_t *checks_list_tasks(const struct hqd *h);
 
 #endif

@@ -1,4 +1,4 @@
-/* Starts the books check each night, and reports to the doctor how the last one has ended.
+/* Starts the books check each night, and reports to the doctor and to Today how the last one has ended.
  *
  * What is due follows from the files of the last results (check.h). So a restart continues it, and the database's owner
  * can neither put a proof off nor hide its failure. */
@@ -113,6 +113,11 @@ static bool is_overdue(const struct hqd *h, const char *file, int64_t days)
 	       (at_ms != 0 ? hq_wall_ms() - at_ms : up_ms) > (days + 1) * 24 * HOUR_MS;
 }
 
+static json_int_t count_differences(const json_t *kept)
+{
+	return json_integer_value(json_object_get(json_object_get(kept, "result"), "difference"));
+}
+
 static const char *problem_of(const struct hqd *h, json_int_t n_differences)
 {
 	if (n_differences > 0)
@@ -129,8 +134,7 @@ static const char *problem_of(const struct hqd *h, json_int_t n_differences)
 bool api_examine_proof(const struct hqd *h, json_t *findings)
 {
 	json_t *kept = checks_read_kept(h, CHECK_LAST_FILE);
-	json_int_t n =
-		json_integer_value(json_object_get(json_object_get(kept, "result"), "difference"));
+	json_int_t n = count_differences(kept);
 	const char *code = problem_of(h, n);
 	int64_t at_ms = last_ms(h, CHECK_LAST_FILE);
 
@@ -142,4 +146,21 @@ bool api_examine_proof(const struct hqd *h, json_t *findings)
 						 hq_wall_ms() - (hq_mono_ms() - h->started_ms)));
 	json_decref(kept);
 	return code != NULL;
+}
+
+json_t *checks_list_tasks(const struct hqd *h)
+{
+	json_t *kept = checks_read_kept(h, CHECK_LAST_FILE), *tasks = json_array();
+	json_int_t n = count_differences(kept);
+	const char *code = problem_of(h, n);
+
+	if (code != NULL)
+		(void)json_array_append_new(tasks,
+					    json_pack("{s:s, s:I, s:O?, s:s, s:s, s:n}", "kind",
+						      code, "count", n > 0 ? n : 1, "since",
+						      n > 0 ? json_object_get(kept, "at") : NULL,
+						      "level", n > 0 ? "danger" : "warning", "link",
+						      "/books-check", "name"));
+	json_decref(kept);
+	return tasks;
 }

@@ -1,13 +1,17 @@
 /* Admin API: today's figures, and what needs the caller's attention. Called by gate.c. */
 #include <string.h>
 
+#include "hq/api/admin/check.h"
 #include "hq/api/gate.h"
 #include "hq/io/approvals/recipients.h"
 #include "hq/api/finance/today.sql.h"
 
 void call_show_today(struct call *c)
 {
-	call_set(c, "rights", rights_json(api_caller(c->req)->rights));
+	unsigned rights = api_caller(c->req)->rights;
+
+	call_set(c, "rights", rights_json(rights));
+	call_set(c, "proof_tasks", rights & RIGHT_BOOKS ? checks_list_tasks(c->h) : json_array());
 	call_query_row(c, via_reader, STATEMENT(today), call_reply_row);
 }
 

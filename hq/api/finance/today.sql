@@ -1,15 +1,17 @@
--- name: today(caller, rights, cursor, limit)
+-- name: today(caller, rights, proof_tasks, cursor, limit)
 -- Today's figures, what needs this user's attention, and the newest hits of loss prevention in the last seven days.
--- @rights is a JSON array of names.
-SELECT trib.today(
-		@caller, ARRAY(SELECT jsonb_array_elements_text(@rights::jsonb)), coalesce(@cursor, ''), @limit::int4
-	) || jsonb_build_object(
+-- @rights is a JSON array of names. @proof_tasks come from the books check, whose result is not in the database.
+SELECT today || jsonb_build_object(
+		'tasks', @proof_tasks::jsonb || (today->'tasks'),
 		'as_of', trib.rfc3339(now()),
 		'loss_prevention', (
 			SELECT trib.loss_list(r.to_day - 6, r.to_day, r.stores, 20, @rights::jsonb ? 'cards')
 			FROM trib.read_report_request(NULL, NULL, 'day', NULL, NULL) r
 		)
-	);
+	)
+FROM trib.today(
+	@caller, ARRAY(SELECT jsonb_array_elements_text(@rights::jsonb)), coalesce(@cursor, ''), @limit::int4
+) today;
 
 -- name: first_steps(outside_books)
 -- Which of a new chain's first steps are done. @outside_books has those that the database does not know. In the

@@ -137,9 +137,10 @@ class FinancePages(ConsoleCase):
         self.look("books-check")
         page.move("/today")
         page.see("Differences: ", ".last-check.danger")
-        page.look("today-check")
+        page.see("The books check found differences", ".tasks a[href='#/books-check']")
+        self.look("today-check")
         self.visit("region1", "/today")
-        self.assertEqual(page.texts(".last-check"), [])
+        self.assertEqual(page.texts(".last-check, .tasks a[href='#/books-check']"), [])
 
     def test_custody_is_set_and_traced(self):
         page = self.page

@@ -77,6 +77,10 @@ class NightlyProof(DatedCase):
         return next(((f["state"], f["code"]) for f in self.at_hq("GET", "doctor")["findings"]
                      if f["check"] == "proof"), None)
 
+    def tasks(self):
+        return [(task["kind"], task["count"], task["link"]) for task in self.at_hq("GET", "today")["tasks"]
+                if task["kind"].startswith("proof")]
+
     def figures(self):
         days = f"from={self.first_day}&to={self.day}"
         return (self.at_hq("GET", f"reports/sales?{days}")["total"]["sales"],
@@ -90,7 +94,7 @@ class NightlyProof(DatedCase):
 
         self.assertEqual([(r["difference"], r.get("full_because")) for r in results],
                          [(0, None), (0, "asked"), (0, None)])
-        self.assertEqual(self.finding(), ("ok", "proof_ok"))
+        self.assertEqual((self.finding(), self.tasks()), (("ok", "proof_ok"), []))
 
     def hq_check(self, **body):
         return self.at_hq("POST", "books/check", body)
@@ -119,6 +123,7 @@ class NightlyProof(DatedCase):
 
         self.assertEqual({d["check"] for d in result["differences"]}, {"report_sum", "slot_total", "membership_period"})
         self.assertEqual(self.finding(), ("problem", "proof_failed"))
+        self.assertEqual(self.tasks(), [("proof_failed", result["difference"], "/books-check")])
         wait_until(lambda: self.figures()[:2] == before[:2])
         self.settle()
         self.assertEqual((self.pass_night()["difference"], self.finding()), (0, ("ok", "proof_ok")))
@@ -148,6 +153,7 @@ class NightlyProof(DatedCase):
             self.chain.sql("ALTER TABLE trib.hidden RENAME TO day_seal")
 
         self.assertEqual(finding, ("problem", "proof_unfinished"))
+        self.assertEqual(self.tasks(), [("proof_unfinished", 1, "/books-check")])
 
     def test_two_rows_do_not_make_hq_merge_an_account_into_another(self):
         victim, thief = (self.account(self.booked_card(self.a, paid)) for paid in (40000, 100))
