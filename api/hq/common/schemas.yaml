@@ -93,6 +93,9 @@ components:
         merged_into: {type: string}
         tier_until: {type: string, format: date, description: "The tier's last day, if it has one."}
         in_old_system: {type: string, description: The store whose old system has its money.}
+        is_in_doubt:
+          type: boolean
+          description: The last books check lists a difference about it, or about its kin. Otherwise absent.
         other_tiers:
           type: array
           items: {type: string}

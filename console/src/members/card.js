@@ -18,7 +18,7 @@ import { withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { Proposal, waitingFor } from '../parts/proposal.js'
 import { route } from '../route.js'
-import { user } from '../session.js'
+import { may, user } from '../session.js'
 import { TransactionsLink } from '../reports/transactions/words.js'
 import { CardLog } from './card-log.js'
 
@@ -69,7 +69,17 @@ function Tabs({ data, reload, showMore }) {
   </div>`
 }
 
+const InDoubt = () => html`<p class="note danger">
+  ${t(
+    '账目核对发现此账户与门店的流水不符，本页的余额等数据可能有误。请通知财务；查明之前，不要退款、调整余额或销户。',
+    'The books check found that this account differs from the stores’ journals, so its figures may be wrong. ' +
+      'Please notify finance. Until that is resolved, do not refund, adjust or close it. ',
+  )}
+  ${may('books') && html`<a href="#/books-check">${t('查看差异', 'See the differences')}</a>`}
+</p>`
+
 const Notes = ({ data }) => [
+  data.is_in_doubt && html`<${InDoubt} />`,
   data.merged_into &&
     html`<p class="note">
       ${t(

@@ -378,6 +378,16 @@ json_t *checks_read_kept(const struct hqd *h, const char *file)
 	return kept;
 }
 
+json_t *checks_read_differences(const struct hqd *h)
+{
+	json_t *kept = checks_read_kept(h, CHECK_LAST_FILE);
+	json_t *listed =
+		json_incref(json_object_get(json_object_get(kept, "result"), "differences"));
+
+	json_decref(kept);
+	return listed;
+}
+
 void call_show_checks(struct call *c)
 {
 	call_reply(c, json_pack("{s:o, s:o?, s:o?, s:b}", "as_of", api_time(hq_wall_ms()), "last",

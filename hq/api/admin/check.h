@@ -17,6 +17,9 @@ bool checks_is_unfinished(void);
 /* Read a file of the data folder in which a check has kept its result. Returns a new reference, or NULL. */
 json_t *checks_read_kept(const struct hqd *h, const char *file);
 
+/* The differences that the last check has listed, as a new reference; NULL if it has kept no result. */
+json_t *checks_read_differences(const struct hqd *h);
+
 /* nightly_proof.c: the task for Today if the last proof has failed or is overdue, as a new list of at most one. */
 json_t *checks_list_tasks(const struct hqd *h);
 

@@ -3,6 +3,7 @@
 
 #include "common/io/membership_json.h"
 #include "common/io/package_json.h"
+#include "hq/api/admin/check.h"
 #include "hq/api/admin/proposal_preview.h"
 #include "hq/api/cards/card_numbers.h"
 #include "hq/api/gate.h"
@@ -131,6 +132,7 @@ static void on_account(struct call *c, const PGresult *rows)
 
 void call_show_account(struct call *c)
 {
+	call_set(c, "differences", checks_read_differences(c->h));
 	call_query(c, via_quick_reader, STATEMENT(account), on_account);
 }
 

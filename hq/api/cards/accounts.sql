@@ -1,10 +1,11 @@
 -- include: hq/io/db/fragments.sql
 
--- name: account(account)
+-- name: account(account, differences)
 -- columns: figures, moved_to, account_type, may_have_member, memberships, has_items, payout_stores, cards_json
 -- An account, with the slices that are held or in transit to a store. Only the largest 1000 slices are listed, but the
 -- sums include all. They are of what is held: `in_transit` is value that nobody holds yet, and the reporting view
 -- counts in the same way. Packages are left out (EN1). Units: 1 is value, 2 is points, 3 is uses. Node 0 is HQ's pool.
+-- @differences are those of the last books check. Their texts name accounts by their ids.
 WITH slices AS (
 	SELECT *
 	FROM (
@@ -51,7 +52,13 @@ SELECT
 	),
 	json_strip_nulls(json_build_object(
 		'merged_into', trib.format_account(a.merged_into),
-		'in_old_system', trib.party_name(a.old_system)
+		'in_old_system', trib.party_name(a.old_system),
+		'is_in_doubt', (
+			SELECT true
+			FROM unnest(trib.kin(@account::uuid)) kin
+			WHERE strpos(@differences::text, trib.format_account(kin)) > 0
+			LIMIT 1
+		)
 	)),
 	a.account_type, trib.may_have_member(a.account),
 	(SELECT trib.memberships_of(@account::uuid)) AS memberships,

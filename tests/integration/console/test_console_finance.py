@@ -139,6 +139,13 @@ class FinancePages(ConsoleCase):
         page.see("Differences: ", ".last-check.danger")
         page.see("The books check found differences", ".tasks a[href='#/books-check']")
         self.look("today-check")
+        card = "/cards?account=" + self.chain.sql("SELECT trib.format_account(account) FROM trib.account")[0][0]
+        page.move(card)
+        page.see("See the differences", ".note.danger a[href='#/books-check']")
+        self.look("card-in-doubt")
+        self.visit("support1", card)
+        page.see("notify finance", ".note.danger")
+        self.assertEqual(page.texts(".note.danger a"), [])
         self.visit("region1", "/today")
         self.assertEqual(page.texts(".last-check, .tasks a[href='#/books-check']"), [])
 

@@ -155,6 +155,21 @@ class NightlyProof(DatedCase):
         self.assertEqual(finding, ("problem", "proof_unfinished"))
         self.assertEqual(self.tasks(), [("proof_unfinished", 1, "/books-check")])
 
+    def test_an_account_is_in_doubt_while_a_difference_names_it_or_its_kin(self):
+        stays, gone, other = (self.account(self.booked_card(self.a, 10000)) for _ in range(3))
+        self.hq(f"accounts/{gone}/merge", into=stays)
+        self.settle()
+
+        def doubts_after(points):
+            self.chain.sql(f"UPDATE trib.account SET points_owed = points_owed + {points}"
+                           f" WHERE account = trib.parse_account('{gone}')")
+            self.hq_check(full=True)
+            return [self.at_hq("GET", f"accounts/{account}").get("is_in_doubt") for account in (stays, gone, other)]
+
+        doubts = [doubts_after(7), doubts_after(-7)]
+
+        self.assertEqual(doubts, [[True, True, None], [None, None, None]])
+
     def test_two_rows_do_not_make_hq_merge_an_account_into_another(self):
         victim, thief = (self.account(self.booked_card(self.a, paid)) for paid in (40000, 100))
         card, own = (f"trib.parse_account('{account}')" for account in (victim, thief))
