@@ -1,6 +1,6 @@
 // The Books check screen, which runs the check and shows its progress and result, and the line about it on Today.
 import { ElButton, html, onUnmounted, watch } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, lasting, moment } from '../format.js'
 import { readNames } from '../members/marks.js'
@@ -9,6 +9,7 @@ import { DataTable } from '../parts/data-table.js'
 import { Metric, State } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { ActionError, useAction } from '../finance/inputs.js'
+import { placeInWords, valueInWords } from './difference-words.js'
 
 const PATH = '/books/checks'
 const POLL_MS = 1000
@@ -61,8 +62,16 @@ const accountOf = ({ cell }) => ({ account: cell.match(/\baccount ([a-z2-7]{26})
 
 function Place(difference) {
   const { account } = accountOf(difference)
-  return html`${account && html`<div>${accountLink({ account })}</div>`}<div>${difference.cell}</div>`
+  return html`${account && html`<div>${accountLink({ account })}</div>`}<div>${placeInWords(difference.cell)}</div>`
 }
+
+/* The page shows words. The exported file has the check's own texts, which the sysadmin and the runbook use. */
+const column = (title, field, inWords) => ({
+  title,
+  kind: 'text',
+  value: row => row[field],
+  show: row => inWords(row[field]),
+})
 
 const Differences = ({ of: { difference, differences } }) => html`<section class="card differences">
   <h2>${t('差异', 'Differences')}</h2>
@@ -84,14 +93,10 @@ const Differences = ({ of: { difference, differences } }) => html`<section class
     rows=${differences}
     file="books-check"
     columns=${[
-      { title: t('核对项', 'Check'), kind: 'text', minor: true, value: row => row.check },
+      column(t('核对项', 'Check'), 'check', code => word('difference', code)),
       { title: t('位置', 'Where'), kind: 'text', value: row => row.cell, show: Place },
-      {
-        title: t('按流水应为（金额以分计）', 'By the journals (money in fen)'),
-        kind: 'text',
-        value: row => row.expected,
-      },
-      { title: t('账面为（金额以分计）', 'In the books (money in fen)'), kind: 'text', value: row => row.found },
+      column(t('按流水应为（金额以分计）', 'By the journals (money in fen)'), 'expected', valueInWords),
+      column(t('账面为（金额以分计）', 'In the books (money in fen)'), 'found', valueInWords),
     ]}
   />
 </section>`

@@ -318,6 +318,29 @@ class Reasons(unittest.TestCase):
         self.assertLessEqual({"enrolled_twice", "books_restored"}, kinds)
         self.assertEqual(kinds - set(names), set())
 
+    def test_the_differences_of_the_books_check_have_words(self):
+        """Each text that the check passes for a difference is a list of phrases, in which % stands for a value."""
+        def read(pattern):
+            return "".join(path.read_text("utf-8") for path in pathlib.Path(TOP).glob(pattern))
+        source = re.sub(r'"\s+"', "", re.sub(r"\bPRI\w+", '"d"', read("hq/io/check/*.c")))
+        words = json.loads(read("api/words.json"))
+        known = {code for kind in ("difference", "difference_detail", "entry", "ledger_account", "tender")
+                 for code in words[kind]}
+        # The check joins these with other texts.
+        pieces = {"", "%", "% %", "%%%", "%(%", "%)", " in other rows", "as noted in ", "day", "down log",
+                  "down message", "end of its %", "entry", "month ", "month from"}
+
+        checks = set(re.findall(r'(?:check_differ\([\w>-]+, |#define CHECK |\{ (?="\w+", \w+_sql \}))"(\w+)"', source))
+        phrases = {phrase for call in re.findall(r"\b(?:\w*differ\w*|row_of_nothing)\([^;{]*;", source)
+                   for text in re.findall(r'"([^"]*)"', call)
+                   for phrase in re.sub(r"%[.\dl]*[sdu]", "%", text).split(", ")}
+        codes = set(re.findall(r'(?:\[LEDGER_\w+\] =|\{ TOTAL_\w+,)\s+"(\w+)"', read("common/core/ledger/**/*.c")))
+
+        self.assertLessEqual({"posting", "audit_log", "report_sum", "holding", "store %", "money", "redemption"},
+                             checks | phrases | codes)
+        self.assertEqual(checks - set(words["difference"]), set())
+        self.assertEqual((phrases | codes) - pieces - known, set())
+
     def test_each_kind_of_entry_has_a_name(self):
         kinds = re.findall(r"\tX\(\w+, (\w+)\)", pathlib.Path(TOP, "common/core/ledger/kinds.h").read_text("utf-8"))
         names = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["entry"]
