@@ -74,10 +74,10 @@ class CopyCase(BackupCase, InstalledChain):
     def balance(self):
         return int(self.sql("SELECT sum(principal + in_transit) FROM book.account_balance"))
 
-    def lose_and_restore(self):
+    def lose_and_restore(self, options=""):
         self.there(f"{STOP} && systemctl -q disable trib-{{hq,relay,store}} && {WIPE} && /usr/after-install")
         printed = self.there(f"{self.credentials} RECOVERY_KEY={self.made['recovery_key']} "
-                             f"trib-backup restore {self.target}")
+                             f"trib-backup restore {self.target} {options}")
         self.there("systemctl stop trib-backup.timer")
         self.pair(re.search(r"Manager's code +(\S+)", printed)[1]).post("shifts", action="open", amount=0)
         return printed

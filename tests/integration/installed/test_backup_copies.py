@@ -2,9 +2,11 @@
 
 Each class boots one machine. test_backup.py restores a chain from such a copy."""
 
+import json
+
 import pytest
 
-from backup_case import COPIES, STOP, CopyCase
+from backup_case import COPIES, RESTIC, STOP, CopyCase
 from harness import wait_until
 from installed_chain import WHY, Counter
 
@@ -107,6 +109,36 @@ class FailedBackup(CopyCase):
         self.assertEqual(self.balance(), 5700)
 
 
+def enrol_offline_store(case):
+    """Store 0201 gets a host, which never links."""
+    case.there("install -d -o trib-store /srv/0201 && printf '[store]\\ndata_dir = /srv/0201\\n"
+               "http_listen = 127.0.0.1:7601\\n' >/srv/0201.conf")
+    issued = case.tribctl(f"store enroll 0201 --region 1 {WHY}")
+    case.there(f"trib-store enroll {issued['token']} --config /srv/0201.conf")
+
+
+@pytest.mark.extended
+class Older(CopyCase):
+    def test_an_older_backup_undoes_no_dismissal_and_forgets_no_store(self):
+        """A restore lies in between, so the newest certificates also have a lost host of the machine's own store."""
+        self.there("echo 'dual_approval = no' >>/etc/tributary/hq.conf && systemctl restart trib-hq")
+        self.wait_verified()
+        self.tribctl("user add wang --role auditor")
+        self.there("trib-backup save")
+        older = self.there(f"{RESTIC} snapshots --tag files --json")
+        self.lose_and_restore()
+        self.tribctl(f"user disable wang {WHY}")
+        enrol_offline_store(self)
+        self.there("trib-backup tend")
+
+        printed = self.lose_and_restore(f"--backup {json.loads(older)[-1]['id'][:8]} --no-wait")
+
+        self.assertIn("0201", printed)
+        self.expect(1, "has its host already", f"tribctl store enroll 0201 --region 1 {WHY}")
+        self.assertEqual([u["state"] for u in self.tribctl("user list") if u["name"] == "wang"], ["disabled"])
+        self.assertEqual(self.counter.health()["incarnation"], 3)
+
+
 @pytest.mark.extended
 class PutBack(CopyCase):
     """A snapshot of the whole machine leaves no trace on it. Here the only other store that knows is switched off."""
@@ -162,10 +194,8 @@ class PutBack(CopyCase):
         self.wait_verified()
         self.tribctl("user add wang --role auditor")
         self.take_snapshot()
-        self.there("install -d -o trib-store /srv/0201 && printf '[store]\\ndata_dir = /srv/0201\\n"
-                   "http_listen = 127.0.0.1:7601\\n' >/srv/0201.conf && echo 6001 >/srv/card")
-        issued = self.tribctl(f"store enroll 0201 --region 1 {WHY}")
-        self.there(f"trib-store enroll {issued['token']} --config /srv/0201.conf")
+        enrol_offline_store(self)
+        self.there("echo 6001 >/srv/card")
         self.tribctl(f"user disable wang {WHY}")
         numbers = [self.block()]
 

@@ -9,6 +9,7 @@ command continues after a failure or a power cut.
 import contextlib
 import fcntl
 import grp
+import itertools
 import json
 import os
 import pwd
@@ -23,7 +24,7 @@ from . import books, copies, recent, result, save, services
 from .services import local_time
 from .system import (CACHE_DIR, CONFIG_DIR, SETTINGS_DIR, Failure, check_room, is_chinese, is_own_host, read_json,
                      remove, run, say, tr, wait_for, write_file)
-from .target import by_age, is_younger, last_number, machine_of, of_kind, value_of
+from .target import by_age, is_younger, last_number, machine_of, of_kind, position_of, value_of
 
 RECORD = SETTINGS_DIR / "restore.json"
 NEW_CLUSTER = SETTINGS_DIR / "new-cluster.json"
@@ -256,10 +257,80 @@ def end_approvals(hq):
         hq.write("approvals", json.dumps({**json.loads(hq.read("approvals")), "permits": {}, "approved": {}}))
 
 
+def take_records(repository, snapshot):
+    """Replace the files that no restore may undo by those of this snapshot. Returns its manifest, and the certificates
+    of the nodes that ran on its machine."""
+    manifest = repository.manifest(snapshot)
+    stage_files(repository, snapshot["id"], *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin")))
+    for service in services.find_all():
+        folder = STAGE / manifest["paths"].get(str(service.data_dir), str(service.data_dir)).lstrip("/")
+        for saved in (folder / name for name in copies.URGENT if service.is_enrolled()):
+            if saved.is_file() and not saved.is_symlink():
+                service.write(saved.name, saved.read_text("utf-8", "replace"))
+    certificates = [path.read_bytes().hex() for path in STAGE.rglob("certificate.bin")
+                    if path.is_file() and not path.is_symlink()]
+    shutil.rmtree(STAGE)
+    return manifest, certificates
+
+
+def take_newest_records(target, position):
+    """take_records() of the newest backup or copy that can be read, and is newer than this position_of(). Returns
+    (None, []) if there is none."""
+    found, failures = (None, []), []
+    try:
+        snapshots = target.snapshots()
+    except Failure as error:
+        snapshots, failures = [], [error]
+    backups = of_kind(snapshots, "files")
+    for snapshot in reversed(by_age(backups + find_copies(target, snapshots))):
+        if position_of(snapshot) <= tuple(position):
+            break
+        try:
+            found = take_records(target if snapshot in backups else target.copies(), snapshot)
+            break
+        except Failure as error:
+            failures.append(error)
+    if failures:
+        say(f"warning: going on without the newest users, opt-outs and certificates: {failures[0]}",
+            f"注意：最新的用户、退订记录和证书无法读取，将继续：{failures[0]}")
+    return found
+
+
+def read_fields(message):
+    """The fields of a protobuf message that has only numbers and bytes. Raises IndexError if it is cut short."""
+    def read_number():
+        nonlocal at
+        number = 0
+        for shift in itertools.count(0, 7):
+            number |= (message[at] & 127) << shift
+            at += 1
+            if message[at - 1] < 128:
+                return number
+
+    fields, at = {}, 0
+    while at < len(message):
+        key, value = read_number(), read_number()
+        if key & 7 == 2:
+            value, at = message[at:at + value], at + value
+        fields[key >> 3] = value
+    return fields
+
+
+def host_of(certificate):
+    """(node, incarnation) of a signed certificate in hex, or (0, 0) unless it is a store's. See proto/wire.proto."""
+    try:
+        payload = read_fields(read_fields(bytes.fromhex(certificate))[1])
+        return int(payload[3]), int(payload[4])
+    except (LookupError, TypeError, ValueError):
+        return 0, 0
+
+
 def forget_hosts(hq, certificates):
-    """A lost host that is newer than the dump comes back only with the spool, which also has its store's settings."""
+    """Take the lost machine's hosts and their predecessors out of HQ's file, or HQ would wait for them. One that is
+    newer than the dump comes back only with the spool, which also has its store's settings."""
+    lost = {(node, n) for node, last in map(host_of, certificates) for n in range(1, min(last, 1023) + 1)}
     if (hq.data_dir / "certificates").exists():
-        hq.write("certificates", "\n".join(c for c in hq.read("certificates").split() if c not in certificates))
+        hq.write("certificates", "\n".join(c for c in hq.read("certificates").split() if host_of(c) not in lost))
 
 
 def stage_backup(target, record):
@@ -292,10 +363,11 @@ def restore_files(target, record):
     sign_packages()
     recent.restore_spools()
     save.keep_newest(target, manifest["books"])
+    _, newer = take_newest_records(target, record["position"])
     end_approvals(services.find_hq())
     record["certificates"] = {s.unit: s.certificate() for s in services.find_all()
                               if s.kind == "store" and s.is_enrolled()}
-    forget_hosts(services.find_hq(), record["certificates"].values())
+    forget_hosts(services.find_hq(), [*record["certificates"].values(), *newer])
     os.sync()
     systemctl("daemon-reload")
 
@@ -558,8 +630,8 @@ def begin(target, args, is_again):
     check_address(manifest)
     if is_again and args.cluster is None and "tributary" in list_databases():
         books.as_superuser("postgres").sql("DROP DATABASE tributary WITH (FORCE)")
-    keep({"backup": backup["id"], "is_copy": is_copy, "manifest": manifest, "done": [],
-          "cluster": args.cluster and str(args.cluster),
+    keep({"backup": backup["id"], "is_copy": is_copy, "position": position_of(backup), "manifest": manifest,
+          "done": [], "cluster": args.cluster and str(args.cluster),
           "machine": max(last_number(snapshots, "machine"), machine_of(backup)) + 1,
           "books": "dump" if manifest["books"]["snapshot"] else "barman"})
     return read_json(RECORD)
@@ -646,20 +718,9 @@ def continue_put_back(target):
     """Prepare a machine that was put back to go on from its older state. From its newest backup it gets the records
     that no restore may undo, among them the certificates of all nodes. HQ begins an epoch that was never used, and so
     waits for these nodes, and repeats no number."""
-    hq, epoch = services.find_hq(), 0
-    try:
-        snapshot, is_copy = choose_snapshot(target, target.snapshots(), None)
-        repository = target.copies() if is_copy else target
-        epoch = repository.manifest(snapshot)["books"]["epoch"]
-        stage_files(repository, snapshot["id"], *(f"--include={name}" for name in copies.URGENT))
-        for service in services.find_all():
-            for saved in (STAGE / service.data_dir.resolve().relative_to("/") / name for name in copies.URGENT):
-                if saved.is_file() and not saved.is_symlink():
-                    service.write(saved.name, saved.read_text("utf-8", "replace"))
-        shutil.rmtree(STAGE)
-    except Failure as error:
-        say(f"warning: going on without the newer users, opt-outs and certificates: {error}",
-            f"注意：较新的用户、退订记录和证书无法读取，将继续：{error}")
+    hq = services.find_hq()
+    manifest, _ = take_newest_records(target, (target.machine, read_json(save.NUMBER) or 0))
+    epoch = manifest["books"]["epoch"] if manifest else 0
     end_approvals(hq)
     os.sync()
     database = books.of_hq(hq)

@@ -137,9 +137,14 @@ def machine_of(snapshot):
     return int(value_of(snapshot, "machine") or 0)
 
 
+def position_of(snapshot):
+    """Orders backups and copies. A replaced machine may have gone on writing, so the machine counts first."""
+    return machine_of(snapshot), int(value_of(snapshot, "no"))
+
+
 def by_age(snapshots):
-    """Backups and copies, oldest first. A replaced machine may have gone on writing, so the machine counts first."""
-    return sorted(snapshots, key=lambda s: (machine_of(s), int(value_of(s, "no"))))
+    """Backups and copies, oldest first."""
+    return sorted(snapshots, key=position_of)
 
 
 def is_younger(snapshot, seconds):
