@@ -346,6 +346,10 @@ BEGIN
 			PERFORM trib.take_incarnation(b);
 		WHEN 'fence' THEN
 			PERFORM trib.take_fence(b.store, b.incarnation, b.seq);
+		WHEN 'repaired' THEN
+			UPDATE trib.incarnation
+			SET is_repaired = true
+			WHERE store = b.store AND incarnation = b.incarnation;
 		WHEN 'settings' THEN
 			PERFORM trib.take_settings(b);
 			IF b.staff IS NOT NULL THEN
@@ -471,7 +475,7 @@ DECLARE
 	due bigint := CASE WHEN is_revoked THEN i.revocation_due ELSE i.fence_due END;
 BEGIN
 	IF i.state = 'active' THEN
-		PERFORM trib.fence(node, incarnation_no, i.booked_seq, false);
+		PERFORM trib.fence(node, incarnation_no, i.booked_seq, i.is_repaired);
 	END IF;
 	IF is_revoked THEN
 		PERFORM trib.revoke(node, incarnation_no);

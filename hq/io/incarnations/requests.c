@@ -183,6 +183,7 @@ static bool read_subject(struct request *q, const PGresult *rows)
 		.misses_limit = pg_int(rows, 0, LOOK_MISSES_LIMIT),
 		.allows_top_ups = pg_bool(rows, 0, LOOK_ALLOWS_TOP_UPS),
 		.is_successor = true,
+		.is_prev_repaired = pg_bool(rows, 0, LOOK_IS_REPAIRED),
 		.branch_of = q->m->has_branch ? q->s->incarnation : 0
 	};
 	memcpy(x->store, q->s->code, sizeof(x->store));

@@ -1,5 +1,5 @@
 -- name: look(store, incarnation, sign_key, carrier_key, stopped_run, other_run, unbooked, alive_ms_ago, only_damaged)
--- columns: is_promised, is_carrier, has_clone, entity, time_zone, cutoff_min, misses_limit, allows_top_ups
+-- columns: is_promised, is_carrier, has_clone, entity, time_zone, cutoff_min, misses_limit, allows_top_ups, is_repaired
 -- What HQ must know to decide on a host's request for a new incarnation. Unless the next incarnation is promised to one
 -- of the two keys, or @stopped_run is null, this also records the request.
 SELECT successor = @sign_key::bytea,
@@ -15,7 +15,8 @@ SELECT successor = @sign_key::bytea,
 			@other_run, @unbooked::int8, now() - @alive_ms_ago::int8 * interval '1 millisecond',
 			@only_damaged::bool)
 	END,
-	entity, time_zone, cutoff_min, coalesce(trib.store_quota('misses', store), -1), allows_top_ups
+	entity, time_zone, cutoff_min, coalesce(trib.store_quota('misses', store), -1), allows_top_ups,
+	(SELECT i.is_repaired FROM trib.incarnation i WHERE i.store = @store::int4 AND i.incarnation = @incarnation::int4)
 FROM trib.store
 WHERE store = @store::int4
 

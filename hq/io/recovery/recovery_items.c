@@ -64,6 +64,8 @@ void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *m,
 		      bytea(c->sign_key), "curve_key", bytea(c->curve_key), "head",
 		      seed(TRIB__V1__DIRECTION__UP, m), "down_head",
 		      seed(TRIB__V1__DIRECTION__DOWN, m)));
+	if (c->is_prev_repaired)
+		add(items, "repaired", c->node, c->prev_incarnation, json_object());
 	if (c->has_branch_of) /* such an incarnation is fenced from its beginning */
 		add_fence(items, c->node, c->incarnation, 0);
 	free(packed.data);

@@ -72,6 +72,7 @@ size_t enroll_certificate_pack(const struct hqd *h, const struct enroll_subject 
 	}
 	c.has_branch_of = s->branch_of != 0;
 	c.branch_of = s->branch_of;
+	c.has_is_prev_repaired = c.is_prev_repaired = s->is_prev_repaired;
 	c.region = s->region;
 	c.sign_key =
 		(ProtobufCBinaryData){ SIGN_KEY_BYTES, (uint8_t *)(uintptr_t)s->exchange.sign_pub };

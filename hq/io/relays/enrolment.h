@@ -78,6 +78,7 @@ struct enroll_subject {
 	bool allows_top_ups;
 	bool is_successor; /* it has no code, but the store's promise; the sealed grant is empty */
 	uint32_t branch_of; /* as in Certificate; 0: none */
+	bool is_prev_repaired; /* as in Certificate */
 };
 
 struct enroll_op;

@@ -486,6 +486,25 @@ class Failures(ShiftsCase):
         self.assertEqual(self.chain.sql("SELECT DISTINCT kind FROM trib.exception"), [["journal_damaged"]])
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
+    def test_a_repaired_hosts_shift_stays_open_after_a_restore(self):
+        self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
+        card, lane = self.card(), self.lane()
+        opened = lane.open_shift(100)
+        wait_until(lambda: opened["shift"] in [one["shift"] for one in self.chain.tribctl("shift", "list")])
+        dump = self.chain.dump()
+        self.repair(2)
+        lane.sign_in(MANAGER, MANAGER_PIN)
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 30)))
+        self.chain.wait_booked()
+
+        self.chain.restore(dump)
+        self.chain.wait_books()
+
+        states = wait_until(lambda: [one["state"] for one in self.chain.tribctl("shift", "list")
+                                     if one["shift"] == opened["shift"] and one["expected"] == 130])
+        self.assertEqual(states, ["open"])
+        self.assertEqual(self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'left_on_host'"), [])
+
     def test_hq_sums_both_branches_of_a_restored_host(self):
         card, lane, image = self.card(), self.lane(), self.host["data"] + ".image"
         self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
