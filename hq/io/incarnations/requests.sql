@@ -16,7 +16,7 @@ SELECT successor = @sign_key::bytea,
 			@only_damaged::bool)
 	END,
 	entity, time_zone, cutoff_min, coalesce(trib.store_quota('misses', store), -1), allows_top_ups,
-	(SELECT i.is_repaired FROM trib.incarnation i WHERE i.store = @store::int4 AND i.incarnation = @incarnation::int4)
+	(SELECT is_repaired FROM trib.incarnation WHERE store = @store::int4 AND incarnation = @incarnation::int4)
 FROM trib.store
 WHERE store = @store::int4
 
