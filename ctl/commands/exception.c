@@ -12,7 +12,8 @@
 /* The facts of an exception's evidence that are fen, and those that have the unit of its quota. */
 static const char *const money_facts[] = { "amount",    "paid",     "principal",  "bonus",
 					   "value",     "refunded", "came_back",  "overpaid",
-					   "underpaid", "granted",  "away_limit", NULL };
+					   "underpaid", "granted",  "away_limit", "principal_due",
+					   "bonus_due", NULL };
 static const char *const quota_facts[] = { "limit", "used", "highest_used", NULL };
 
 static bool is_among(const char *name, const char *const *names)

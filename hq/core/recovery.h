@@ -88,7 +88,7 @@
  *       break MD2.
  *  MD23 If HQ has handed out value before a lost grant of the same slice came back, it takes what the pool then lacks
  *       from the account's remaining value. Otherwise the member would keep a balance that they have spent. The chain
- *       bears only what the account no longer has, and no later top-up pays for that. */
+ *       bears what the account no longer has. HQ never takes more than the account has received since that grant. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

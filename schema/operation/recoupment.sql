@@ -1,101 +1,135 @@
--- The recoupment: what HQ has handed out twice after a restore is taken from the account's remaining value.
--- hq/io/cards/recoupment.c carries it out, and MD23 is in hq/core/recovery.h.
+-- Recoupment: what HQ has handed out twice after a restore is taken from the account's remaining value (MD23).
+-- trib.settle() notes the amounts in the exception `granted_twice`, and hq/io/cards/recoupment.c takes them.
 --
--- An open exception `granted_twice` only names a lot. All amounts follow from HQ's signed entries.
+-- An entry has its time (field 4) and its effects (15), each with lot (1), principal (3) and bonus (4).
 
--- Returns sums of HQ's entries about one lot of an account's pool, in fen or points:
+-- Returns how much of a slice in the pool the account has received since the slice's last lost grant or decision, less
+-- what has come back to the pool. It counts HQ's entries before `before_seq`. If the pool lacks more than that, then a
+-- store's entry is lost, or an expiry or adjustment was repeated. The member has received nothing by those.
 --
---   made_good     what trib.settle() has booked as the chain's loss
---   came_back     what recoupments have taken for it, also from other lots and from the account that it was merged into
---   due           what may still be taken, and the same for principal and bonus alone
---
--- Only so much is due as HQ has handed out *blindly*: while a lost entry, which had taken from the same slice, was not
--- booked again yet. The pool may also lack value because a store's entry is lost, and that is not the member's debt.
--- Nor is a repeated expiry or adjustment, from which the member got nothing.
---
--- An entry has its time (4) and its effects (15), each with lot (1), principal (3) and bonus (4). One that is booked
--- again was decided earlier: at the time (6) of its decision (27), or at field 9 of a grant.
-CREATE OR REPLACE FUNCTION trib.recoupment_sums(
-	of uuid, of_lot bigint, OUT made_good bigint, OUT came_back bigint, OUT due bigint,
-	OUT due_principal bigint, OUT due_bonus bigint
+-- An entry that was booked again was decided earlier: at the time (6) of its decision (27), or at field 9 of a grant. A
+-- store's clock may be wrong, so its return has the time (4) of the last down message that it covers (12).
+CREATE OR REPLACE FUNCTION trib.received_since_loss(
+	of uuid, of_lot bigint, before_seq bigint, OUT principal bigint, OUT bonus bigint
 )
 LANGUAGE sql STABLE AS $$
-	WITH effect AS (
-		SELECT j.seq, trib.kind_name(j.kind) AS kind, trib.sint_of(x, 3) AS p, trib.sint_of(x, 4) AS b,
-			trib.int_of(j.bytes, 4) AS wall_ms,
+	WITH effect AS MATERIALIZED (
+		SELECT j.store, j.incarnation, j.kind, j.bytes, trib.sint_of(x, 3) AS p, trib.sint_of(x, 4) AS b
+		FROM trib.account_entry j
+		CROSS JOIN LATERAL trib.fields_of(j.bytes, 15) x
+		WHERE j.of = $1 AND (j.store = 0 AND j.seq < before_seq OR j.kind = trib.kind_no('slices_returned'))
+			AND trib.sint_of(x, 1) = of_lot
+	),
+	own AS (
+		SELECT kind, p, b, trib.int_of(bytes, 4) AS booked_ms,
 			trib.number_of(
-				CASE j.kind
-					WHEN trib.kind_no('granted') THEN trib.field_of(body, 9)
-					ELSE trib.field_of(trib.field_of(j.bytes, 27), 6)
+				CASE kind
+					WHEN trib.kind_no('granted') THEN trib.field_of(trib.field_of(bytes, kind), 9)
+					ELSE trib.field_of(trib.field_of(bytes, 27), 6)
 				END
 			) AS decided_ms
-		FROM unnest(trib.kin($1)) k
-		CROSS JOIN LATERAL (
-			SELECT seq, kind, bytes
-			FROM trib.account_entry e
-			WHERE e.of = k AND e.store = 0
-			OFFSET 0 -- keeps it one lookup by index for each account
-		) j
-		CROSS JOIN LATERAL trib.field_of(j.bytes, j.kind) body
-		CROSS JOIN LATERAL trib.fields_of(j.bytes, 15) x
-		WHERE CASE j.kind
-			WHEN trib.kind_no('recouped')
-				THEN (trib.field_of(body, 1), trib.sint_of(body, 2)) = (uuid_send($1), of_lot)
-			ELSE k = $1 AND trib.sint_of(x, 1) = of_lot
-		END
-	),
-	judged AS (
-		SELECT kind, p, b,
-			p + b < 0
-				AND kind NOT IN ('expired', 'adjusted', 'recouped')
-				AND coalesce(decided_ms, wall_ms) = wall_ms
-				AND wall_ms > min(decided_ms) FILTER (WHERE decided_ms <> wall_ms AND p + b < 0)
-					OVER (ORDER BY seq DESC) AS is_blind
 		FROM effect
+		WHERE store = 0
 	),
-	sums AS (
-		SELECT coalesce(sum(p) FILTER (WHERE kind = 'made_good'), 0) AS lost_p,
-			coalesce(sum(b) FILTER (WHERE kind = 'made_good'), 0) AS lost_b,
-			coalesce(-sum(p) FILTER (WHERE kind = 'recouped'), 0) AS back_p,
-			coalesce(-sum(b) FILTER (WHERE kind = 'recouped'), 0) AS back_b,
-			coalesce(-sum(p) FILTER (WHERE is_blind), 0) AS blind_p,
-			coalesce(-sum(b) FILTER (WHERE is_blind), 0) AS blind_b
-		FROM judged
+	received AS (
+		SELECT coalesce(decided_ms, booked_ms) AS at_ms, -p AS p, -b AS b
+		FROM own
+		WHERE kind = ANY (trib.kind_nos(
+			'granted', 'moved', 'booked_out', 'refund', 'refund_top_up', 'made_good', 'recouped'
+		))
+		UNION ALL
+		SELECT trib.int_of(d.bytes, 4), e.p, e.b
+		FROM effect e
+		JOIN trib.down_log d
+			ON (d.store, d.incarnation, d.seq) = (e.store, e.incarnation, trib.int_of(e.bytes, 12))
+		WHERE e.store <> 0
 	)
-	SELECT (lost_p + lost_b)::bigint, (back_p + back_b)::bigint,
-		greatest(least(lost_p + lost_b, blind_p + blind_b) - back_p - back_b, 0)::bigint,
-		greatest(least(lost_p, blind_p) - back_p, 0)::bigint,
-		greatest(least(lost_b, blind_b) - back_b, 0)::bigint
-	FROM sums
+	SELECT greatest(sum(p), 0)::bigint, greatest(sum(b), 0)::bigint
+	FROM received
+	WHERE at_ms > (SELECT max(decided_ms) FROM own WHERE decided_ms <> booked_ms AND p + b < 0)
 $$;
 
--- Returns the first exception after the id `after` whose recoupment has not ended, and no row if there is none.
--- Each row has the same first columns. `due_principal` and `due_bonus` are what the account has of the amounts due.
+-- Returns what the exception for the entry `made_good` at `seq` says about its recoupment, or '{}' if nothing is due.
+-- That entry has filled the slice with `p` and `b`. A coupon (unit 3) has only one use, so nothing is left to take.
+CREATE OR REPLACE FUNCTION trib.recoupment_facts(of uuid, of_lot bigint, unit smallint, p bigint, b bigint, seq bigint)
+RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+	SELECT CASE
+		WHEN unit = 3 OR due_p + due_b = 0 THEN '{}'
+		WHEN unit = 2 THEN jsonb_build_object('seq', seq, 'points_due', due_p) -- unit 2 points
+		ELSE jsonb_build_object('seq', seq, 'principal_due', due_p, 'bonus_due', due_b)
+	END
+	FROM trib.received_since_loss(of, of_lot, seq) r,
+		LATERAL (SELECT least(p, r.principal), least(b, r.bonus)) due(due_p, due_b)
+$$;
+
+-- The recoupments that have not ended. A user who closes the exception waives the rest.
+CREATE OR REPLACE VIEW trib.recoupment AS
+	SELECT id AS exception, account, (evidence->>'seq')::bigint AS seq,
+		coalesce(evidence->>'principal_due', evidence->>'points_due')::bigint AS principal,
+		coalesce((evidence->>'bonus_due')::bigint, 0) AS bonus
+	FROM trib.exception
+	WHERE kind = 'granted_twice' AND state = 'open' AND closed_at IS NULL
+		AND evidence ?| '{principal_due, points_due}';
+
+-- Returns what the entries `recouped` have taken for the entry `made_good` at `of_seq`, which is their field 1.
+CREATE OR REPLACE FUNCTION trib.recouped(of uuid, of_seq bigint, OUT principal bigint, OUT bonus bigint)
+LANGUAGE sql STABLE AS $$
+	SELECT coalesce(-sum(trib.sint_of(x, 3)), 0)::bigint, coalesce(-sum(trib.sint_of(x, 4)), 0)::bigint
+	FROM unnest(trib.kin($1)) k
+	CROSS JOIN LATERAL (
+		SELECT kind, bytes
+		FROM trib.account_entry e
+		WHERE e.of = k AND e.kind = trib.kind_no('recouped')
+		OFFSET 0 -- keeps it one lookup by index for each account
+	) j
+	CROSS JOIN LATERAL trib.fields_of(j.bytes, 15) x
+	WHERE trib.int_of(trib.field_of(j.bytes, j.kind), 1) = of_seq
+$$;
+
+-- Returns the first recoupment whose exception follows the id `after`, and no row if there is none. Each row has the
+-- same first columns. `due_principal` and `due_bonus` are as much of the remaining amounts as the account has.
 -- Each row also has one slice of the pool, the lot `of_lot` first, or all that another holder has, or neither. Holder
 -- -1 is an account that was merged into `root`, and whose value has not moved yet.
 --
--- Principal is taken only for principal, bonus for bonus, and points for points. A package's uses are taken only from
--- that package, and whole: its two parts may make up for each other's rounding (EN1).
+-- The lot and the upper bound are those of the signed entry. Nothing is due for a part of the lot that has expired,
+-- because the member may not have spent it. Principal is taken only for principal, bonus for bonus, and points for
+-- points. A package's uses are taken only from that package, and whole: its two parts may make up for each other's
+-- rounding (EN1).
 CREATE OR REPLACE FUNCTION trib.next_recoupment(after bigint)
 RETURNS TABLE (
-	exception bigint, account uuid, of_lot bigint, root uuid, is_recovering boolean, due_principal bigint,
-	due_bonus bigint, holder integer, lot bigint, principal bigint, bonus bigint, item text, per_use bigint,
-	last_day integer, issued_principal bigint, issued_bonus bigint
+	exception bigint, of_seq bigint, of_lot bigint, root uuid, due_principal bigint, due_bonus bigint,
+	holder integer, lot bigint, principal bigint, bonus bigint, item text, per_use bigint, last_day integer,
+	issued_principal bigint, issued_bonus bigint
 )
 LANGUAGE sql STABLE SET jit = off AS $$
 	WITH claim AS MATERIALIZED (
-		SELECT e.id, e.account, e.lot, trib.root(e.account) AS root, trib.kin(e.account) AS kin, t.item,
-			t.per_use, t.last_day, s.due, s.due_principal AS p, s.due_bonus AS b
-		FROM (
-			SELECT id, account, (evidence->>'lot')::bigint AS lot
-			FROM trib.exception
-			WHERE kind = 'granted_twice' AND state = 'open' AND id > after
-				AND evidence ?| '{value, points}' AND NOT evidence ?| '{came_back, points_came_back}'
-			ORDER BY id
-			LIMIT 1
-		) e
-		CROSS JOIN LATERAL trib.recoupment_sums(e.account, e.lot) s
-		LEFT JOIN trib.lot_terms t ON t.lot = e.lot
+		SELECT r.exception, r.seq, s.lot, trib.root(r.account) AS root, trib.kin(r.account) AS kin, t.item,
+			t.per_use, t.last_day, s.issued_principal, s.issued_bonus,
+			greatest(live.p - taken.principal, 0) AS p, greatest(live.b - taken.bonus, 0) AS b,
+			greatest(live.p + live.b - taken.principal - taken.bonus, 0) AS due
+		FROM (SELECT * FROM trib.recoupment WHERE exception > after ORDER BY exception LIMIT 1) r
+		LEFT JOIN LATERAL (
+			SELECT trib.field_of(e.bytes, 15) AS effect
+			FROM trib.entry_at(0, 1, r.seq) e
+			WHERE e.kind = trib.kind_no('made_good') AND e.account = r.account
+		) m ON true
+		LEFT JOIN trib.holding s ON (s.account, s.lot, s.node) = (r.account, trib.sint_of(m.effect, 1), 0)
+		LEFT JOIN trib.lot_terms t ON t.lot = s.lot
+		CROSS JOIN LATERAL (
+			SELECT
+				CASE
+					WHEN s.principal_expires < trib.chain_today() THEN 0
+					-- A lot of points is its last month, as -yyyymm.
+					WHEN s.lot < 0 AND -s.lot < to_char(trib.chain_today(), 'YYYYMM')::int THEN 0
+					ELSE least(r.principal, trib.sint_of(m.effect, 3))
+				END AS p,
+				CASE
+					WHEN s.expires < trib.chain_today() THEN 0
+					ELSE least(r.bonus, trib.sint_of(m.effect, 4))
+				END AS b
+		) live
+		CROSS JOIN LATERAL trib.recouped(r.account, r.seq) taken
 	),
 	held AS (
 		SELECT h.holder, CASE h.holder WHEN 0 THEN h.lot END AS lot, max(h.issued_at) AS issued_at,
@@ -129,26 +163,28 @@ LANGUAGE sql STABLE SET jit = off AS $$
 		CROSS JOIN LATERAL (SELECT div(least(c.due, has.p + has.b), c.per_use) * c.per_use) uses(fen)
 		CROSS JOIN LATERAL (SELECT greatest(least(c.p, has.p, uses.fen), uses.fen - has.b)) part(p)
 	)
-	SELECT c.id, c.account, c.lot, c.root, EXISTS (SELECT FROM trib.card_redo_open r WHERE r.account = ANY (c.kin)),
-		d.p, d.b, h.holder, h.lot, h.p, h.b, c.item, c.per_use, c.last_day - date '1970-01-01',
-		t.issued_principal, t.issued_bonus
+	SELECT c.exception, c.seq, c.lot, c.root, d.p, d.b, h.holder, h.lot, h.p, h.b, c.item, c.per_use,
+		c.last_day - date '1970-01-01', c.issued_principal, c.issued_bonus
 	FROM claim c
 	CROSS JOIN due d
-	LEFT JOIN trib.holding t ON (t.account, t.lot, t.node) = (c.account, c.lot, 0)
 	LEFT JOIN held h ON true
 	ORDER BY h.lot IS DISTINCT FROM c.lot, h.issued_at DESC, h.lot
 $$;
 
--- Ends the recoupment of an exception, so that a later top-up is not taken for it. It records what has come back, and
--- closes the exception if the chain has lost nothing.
+-- Ends a recoupment, so that no later top-up pays for it. It records what has come back, and closes the exception if
+-- the chain has lost nothing.
 CREATE OR REPLACE FUNCTION trib.end_recoupment(exception bigint) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.exception e
 	SET (evidence, state, closed_at) = (
-		SELECT e.evidence || jsonb_build_object(fact, s.came_back),
-			CASE WHEN s.came_back < s.made_good THEN 'open' ELSE 'closed' END,
-			CASE WHEN s.came_back >= s.made_good THEN now() END
-		FROM trib.recoupment_sums(e.account, (e.evidence->>'lot')::bigint) s,
-			(SELECT CASE WHEN e.evidence ? 'points' THEN 'points_came_back' ELSE 'came_back' END) f(fact)
+		SELECT e.evidence - '{principal_due, bonus_due, points_due}'::text[] || jsonb_build_object(fact, back),
+			CASE WHEN back >= lost THEN 'closed' ELSE 'open' END,
+			CASE WHEN back >= lost THEN now() END
+		FROM (
+			SELECT principal + bonus AS back,
+				coalesce(e.evidence->>'value', e.evidence->>'points')::bigint AS lost,
+				CASE WHEN e.evidence ? 'points' THEN 'points_came_back' ELSE 'came_back' END AS fact
+			FROM trib.recouped(e.account, (e.evidence->>'seq')::bigint)
+		) x
 	)
 	WHERE e.id = exception AND e.state = 'open'
 $$;

@@ -782,10 +782,11 @@ CREATE OR REPLACE VIEW trib.stranded_debt AS
 
 -- Settles a row of trib.pool_short or trib.stranded_debt by a release, or by a move from `kin`. Otherwise it writes
 -- the value off, and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what
--- trib.release() raises. `collected` is the part of a debt that `holder` has already collected (MD16).
+-- trib.release() raises. `collected` is the part of a debt that `holder` has already collected (MD16). `seq` is that
+-- of HQ's entry for this row.
 CREATE OR REPLACE FUNCTION trib.settle(
 	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint, kin uuid,
-	collected bigint DEFAULT 0
+	collected bigint DEFAULT 0, seq bigint DEFAULT NULL
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -835,7 +836,9 @@ BEGIN
 	PERFORM trib.expect('TB002', FOUND::integer, 1);
 
 	INSERT INTO trib.exception (kind, store, account, evidence)
-	VALUES ('granted_twice', 0, of, jsonb_build_object('lot', of_lot::text, trib.unit_name(of_unit), p + b));
+	SELECT 'granted_twice', 0, of,
+		jsonb_build_object('lot', of_lot::text, trib.unit_name(of_unit), p + b)
+			|| trib.recoupment_facts(of, of_lot, of_unit, p, b, seq);
 END
 $$;
 

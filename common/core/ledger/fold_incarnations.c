@@ -142,9 +142,7 @@ const struct entry_kind kind_made_good = { .moves_value = true, .fold = fold_mad
 
 static const char *recouped_fault(const Trib__V1__Entry *e)
 {
-	return e->decision != NULL && e->recouped->account.len == ACCOUNT_ID_BYTES ?
-		       NULL :
-		       "names no decision, or no account";
+	return e->decision != NULL ? NULL : "names no decision";
 }
 
 /* Its effects are negative, so it lowers the chain's loss. */

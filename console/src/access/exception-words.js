@@ -155,10 +155,9 @@ const ADVICE = {
   ],
   taken_over_twice: TAKE_OFF,
   granted_twice: [
-    '会员重复得到的余额，总部会在持有余额的门店联网后从卡内扣回。显示“已追回”后仍有的差额由连锁企业承担，请告知财务。提前关闭则不再扣回。',
-    'HQ takes back what the member has received twice, as soon as the stores that hold the balance are online. Once ' +
-      'this shows what came back, the rest is the chain’s loss: notify finance. If you close it earlier, the member ' +
-      'keeps the value.',
+    '如有“待扣回”的数额，总部会在持有余额的门店联网后从卡内扣回；此时关闭异常即不再扣回。未能追回的部分由连锁企业承担，请告知财务。',
+    'If this shows an amount to take back, HQ takes it from the card when the stores that hold the balance are ' +
+      'online. Closing the exception waives it. What does not come back is the chain’s loss: notify finance.',
   ],
   transferred_twice: [
     '次卡归后一位接收人所有。请告知该会员，并向转出人核实。',
@@ -331,6 +330,8 @@ const FORMATS = {
   refunded: fen,
   refunded_to_payer: fen,
   came_back: fen,
+  principal_due: fen,
+  bonus_due: fen,
   overpaid: fen,
   underpaid: fen,
   granted: fen,

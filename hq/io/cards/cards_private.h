@@ -31,6 +31,7 @@ struct card_job {
 	json_t *param; /* taken */
 	bool is_bulk; /* see card_bulk */
 	bool decides_nothing; /* it adds no new entry, needs no note, and runs while HQ may not decide */
+	bool needs_no_note; /* a restore must not bring its entries back */
 	void (*decide)(void *ctx, const PGresult *rows, struct card_batch *b);
 	void (*done)(void *ctx, int err,
 		     const char *message); /* as book_op.done, and never at once */

@@ -136,7 +136,7 @@ static int fill(void *ctx, struct down_op *op)
 
 	own_entries_init(&b.own, jobs.h);
 	job->decide(job->ctx, jobs.rows, &b);
-	if (b.err == 0 && !job->decides_nothing)
+	if (b.err == 0 && !job->decides_nothing && !job->needs_no_note)
 		b.err = cards_add_notes(&b);
 	own_entries_state(&b.own, op);
 	if (b.own.n_entries > 0 && b.own.at.seq > LAST_NUMBERING_SEQ)

@@ -41,6 +41,7 @@ issued AS MATERIALIZED (
 )
 SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 	EXISTS (SELECT FROM trib.card_redo_open r WHERE r.account = ANY (asked.kin))
+		OR EXISTS (SELECT FROM trib.recoupment r WHERE r.account = ANY (asked.kin))
 		OR EXISTS (SELECT FROM held WHERE (principal | bonus) < 0),
 	EXISTS (SELECT FROM trib.card_decision d WHERE d.account = ANY (asked.kin) AND d.request = asked.request),
 	(

@@ -1,10 +1,12 @@
-/* The worker that takes back what HQ has handed out twice after a restore (MD23). It goes through the open exceptions
- * `granted_twice` in passes. schema/operation/recoupment.sql computes the amounts.
+/* The worker that takes back what HQ has handed out twice after a restore (MD23). It goes through trib.recoupment in
+ * passes. schema/operation/recoupment.sql computes the amounts.
  *
  *   read ──> nothing is due, or the account has nothing left ──> the recoupment ends
- *    ^   ├──> the pool has enough ──> the entry `recouped` ──┐
- *    │   └──> stores hold it: recall, and go on to the next exception; another pass follows
- *    └──────────────────────────────────────────────────────────┘ */
+ *        ├──> the pool has some ──> the entry `recouped`; read again
+ *        └──> stores hold it: recall, and go on to the next one; another pass follows
+ *
+ * The entry has no note, like the `made_good` that it undoes. After another restore the recalled value is in the pool
+ * again, and fills the gap by itself. A recovered entry would then take the amount a second time. */
 #include <stdlib.h>
 
 #include "common/io/log.h"
@@ -18,10 +20,9 @@
 
 enum { /* of trib.next_recoupment() */
 	EXCEPTION,
-	ACCOUNT,
+	OF_SEQ,
 	OF_LOT,
 	ROOT,
-	IS_RECOVERING,
 	DUE_PRINCIPAL,
 	DUE_BONUS,
 	HOLDER,
@@ -49,54 +50,60 @@ static void put_off(void)
 	pass.is_any_left = true;
 }
 
-static void recall(const PGresult *rows, const uint8_t *root, struct card_batch *b)
+/* Recall from each holder in reach that has some of what is lacking. A recall cannot name principal or bonus. */
+static void recall(const PGresult *rows, const struct adjustment *a, struct card_batch *b)
 {
 	int64_t lot = pg_int(rows, 0, OF_LOT);
+	const uint8_t *account = a->e->account.data;
 
 	for (int i = 0; i < PQntuples(rows); i++) {
 		int32_t holder = (int32_t)pg_int(rows, i, HOLDER);
 		struct hq_stream *s = holder > 0 ? streams_find(b->h, holder_node(holder),
 								holder_incarnation(holder)) :
 						   NULL;
+		bool can_help = (a->lacking.principal + a->lacking.points > 0 &&
+				 pg_int(rows, i, PRINCIPAL) > 0) ||
+				(a->lacking.bonus > 0 && pg_int(rows, i, BONUS) > 0);
 
-		if (s != NULL && cards_reach_of(b->h, s, root) == CANCEL_IN_REACH)
-			cards_recall(b, s, root,
+		if (s != NULL && can_help && cards_reach_of(b->h, s, account) == CANCEL_IN_REACH)
+			cards_recall(b, s, account,
 				     lot > 0 ? TRIB__V1__UNIT__UNIT_VALUE :
 					       TRIB__V1__UNIT__UNIT_POINTS,
 				     pg_null(rows, 0, TERMS) ? 0 : lot, pass.pause_ms);
 	}
 }
 
+/* Take what the pool has, or else recall. A package must keep whole uses, so it gives all at once. */
 static void take(const PGresult *rows, struct card_batch *b)
 {
 	Trib__V1__Recouped body = TRIB__V1__RECOUPED__INIT;
-	uint8_t account[ACCOUNT_ID_BYTES], root[ACCOUNT_ID_BYTES];
 	struct amounts change = { .bonus = -pg_int(rows, 0, DUE_BONUS) };
+	int64_t lot = pg_int(rows, 0, OF_LOT);
+	uint8_t root[ACCOUNT_ID_BYTES];
 	Trib__V1__LotTerms terms;
 	struct adjustment a;
 	Trib__V1__Decision d;
 	Trib__V1__Entry e;
 
-	if (pg_uuid(rows, 0, ACCOUNT, account) < 0 || pg_uuid(rows, 0, ROOT, root) < 0)
-		abort(); /* the columns have that type */
-	body.account = (ProtobufCBinaryData){ sizeof(account), account };
-	body.lot = pg_int(rows, 0, OF_LOT);
-	*(body.lot > 0 ? &change.principal : &change.points) = -pg_int(rows, 0, DUE_PRINCIPAL);
+	if (pg_uuid(rows, 0, ROOT, root) < 0)
+		abort(); /* the column has that type */
+	*(lot > 0 ? &change.principal : &change.points) = -pg_int(rows, 0, DUE_PRINCIPAL);
 	cards_begin_entry(b, root, &d, &e);
+	body.of_seq = (uint64_t)pg_int(rows, 0, OF_SEQ);
 	e.body_case = TRIB__V1__ENTRY__BODY_RECOUPED;
 	e.recouped = &body;
 	adjustment_begin(&a, &change, INT64_MAX, &e);
 	for (int i = 0; i < PQntuples(rows); i++)
 		adjustment_offer(&a, (int32_t)pg_int(rows, i, HOLDER),
-				 pg_null(rows, i, LOT) ? body.lot : pg_int(rows, i, LOT),
+				 pg_null(rows, i, LOT) ? lot : pg_int(rows, i, LOT),
 				 pg_int(rows, i, PRINCIPAL), pg_int(rows, i, BONUS));
-	if (adjustment_judge(&a) == ADJUSTMENT_RECALL) {
-		recall(rows, root, b);
+	if (e.n_effects == 0 ||
+	    (!pg_null(rows, 0, TERMS) && adjustment_judge(&a) != ADJUSTMENT_READY)) {
+		recall(rows, &a, b);
 		put_off();
 		return;
 	}
-	/* If the value is scattered over too many lots, the next entry takes the rest. */
-	e.effects[0]->terms = cards_read_terms(rows, 0, TERMS, body.lot, &terms);
+	e.effects[0]->terms = cards_read_terms(rows, 0, TERMS, lot, &terms);
 	(void)cards_add_entry(b, &e);
 }
 
@@ -107,9 +114,7 @@ static void decide(void *, const PGresult *rows, struct card_batch *b)
 		return;
 	}
 	pass.exception = pg_int(rows, 0, EXCEPTION);
-	if (pg_bool(rows, 0, IS_RECOVERING))
-		put_off();
-	else if (pg_int(rows, 0, DUE_PRINCIPAL) + pg_int(rows, 0, DUE_BONUS) > 0)
+	if (pg_int(rows, 0, DUE_PRINCIPAL) + pg_int(rows, 0, DUE_BONUS) > 0)
 		take(rows, b);
 	else
 		down_op_numbers(b->op, "SELECT trib.end_recoupment($1::int8)", 1, &pass.exception);
@@ -152,6 +157,7 @@ static void run(void *ctx)
 	pass.job = (struct card_job){ .sql = "SELECT * FROM trib.next_recoupment($1::int8)",
 				      .param = json_integer(pass.after),
 				      .is_bulk = true,
+				      .needs_no_note = true,
 				      .decide = decide,
 				      .done = on_done };
 	cards_submit(h, &pass.job);

@@ -18,6 +18,7 @@ enum {
 	BONUS,
 	KIN,
 	COLLECTED,
+	SEQ, /* of the row's entry; the queries lack it */
 	N_COLUMNS
 };
 
@@ -105,6 +106,8 @@ static int fill(struct down_op *op)
 		for (int i = 0; i < N_COLUMNS; i++) {
 			if (i == ACCOUNT || i == KIN)
 				sqltext_item_uuid(&columns[i], i == KIN ? kin : account);
+			else if (i == SEQ)
+				sqltext_item_int(&columns[i], (int64_t)own.at.seq);
 			else
 				sqltext_item_int(&columns[i], pg_int(recovery_job.rows, row, i));
 		}

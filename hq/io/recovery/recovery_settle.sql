@@ -1,10 +1,10 @@
--- name: settle(holders, collectors, accounts, lots, units, principals, bonuses, kins, collected)
+-- name: settle(holders, collectors, accounts, lots, units, principals, bonuses, kins, collected, seqs)
 -- Books the releases for which recovery_settle.c writes entries. Points debt has the lot 0. A row without kin
 -- names its own account there.
-SELECT trib.settle(holder, collector, account, lot, unit, p, b, nullif(kin, account), collected)
+SELECT trib.settle(holder, collector, account, lot, unit, p, b, nullif(kin, account), collected, seq)
 FROM unnest(@holders::int4[], @collectors::int4[], @accounts::uuid[], @lots::int8[], @units::int2[],
-	@principals::int8[], @bonuses::int8[], @kins::uuid[], @collected::int8[])
-	AS d(holder, collector, account, lot, unit, p, b, kin, collected)
+	@principals::int8[], @bonuses::int8[], @kins::uuid[], @collected::int8[], @seqs::int8[])
+	AS d(holder, collector, account, lot, unit, p, b, kin, collected, seq)
 
 -- name: short
 -- columns: holder, collector, account, lot, unit, principal, bonus, kin, collected, item, per_use, last_day,

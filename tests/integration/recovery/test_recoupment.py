@@ -11,6 +11,7 @@ from incarnations_case import REASON
 from restore_case import RestoreCase
 from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, RowsCase
 from tier_rules import publish
+from wire import downs
 
 LOT, NEWER_LOT, POINTS_LOT = 9, 10, -999912
 BEFORE, LOST, AFTER, BACK = 1000, 2000, 3000, 4000  # the backup, the lost time, `books resume`, the region's return
@@ -18,25 +19,31 @@ BEFORE, LOST, AFTER, BACK = 1000, 2000, 3000, 4000  # the backup, the lost time,
 
 @pytest.mark.slow
 class Amounts(RowsCase):
-    def entry(self, body, at_ms, principal, bonus=0, lot=LOT, account=ACCOUNT, of=None, **more):
-        self.add_entry(HQ, account=account, wall_ms=at_ms, effects=[dict(lot=lot, principal=principal, bonus=bonus)],
-                       **{body: of or {}}, **more)
+    def entry(self, body, at_ms, principal, bonus=0, lot=LOT, account=ACCOUNT, store=HQ, of=None, **more):
+        return self.add_entry(store, account=account, wall_ms=at_ms, **{body: of or {}}, **more,
+                              effects=[dict(lot=lot, principal=principal, bonus=bonus)])
 
-    def grant_again(self, principal, bonus=0, lot=LOT):
+    def give_back(self, fen, recalled_ms):
+        """The store's own clock is far ahead."""
+        self.insert("trib.down_log", store=A, incarnation=1, seq=recalled_ms, head=b"", signed=b"",
+                    bytes=downs().DownMessage(wall_ms=recalled_ms).SerializePartialToString())
+        self.entry("slices_returned", 10 * BACK, -fen, store=A, down_seq=recalled_ms)
+
+    def settle(self, principal, bonus=0, lot=LOT):
+        """A lost grant comes back, and the pool lacks all of it. Returns the seq of the entry `made_good`."""
         self.entry("granted", BACK, -principal, -bonus, lot, of=dict(decided_ms=LOST))
-
-    def make_good(self, principal, bonus=0, lot=LOT):
-        self.entry("made_good", BACK, principal, bonus, lot)
-        self.insert("trib.exception", kind="granted_twice", account=ACCOUNT,
-                    evidence={"lot": str(lot), "value" if lot > 0 else "points": principal + bonus})
+        self.rows("DELETE FROM trib.holding WHERE node = 0 AND lot = {}", lot)
+        self.hold(-principal, -bonus, lot, HQ)
+        seq = self.entry("made_good", BACK, principal, bonus, lot)
+        self.call("trib.settle", HQ, HQ, ACCOUNT, lot, "1" if lot > 0 else "2", principal, bonus, None, 0, seq)
+        return seq
 
     def grant_twice(self, principal, bonus=0, lot=LOT):
         self.entry("granted", AFTER, -principal, -bonus, lot)
-        self.grant_again(principal, bonus, lot)
-        self.make_good(principal, bonus, lot)
+        return self.settle(principal, bonus, lot)
 
-    def recoup(self, principal, bonus=0, account=ACCOUNT, of_lot=LOT):
-        self.entry("recouped", BACK, -principal, -bonus, NEWER_LOT, account, dict(account=ACCOUNT.bytes, lot=of_lot))
+    def recoup(self, of_seq, principal, account=ACCOUNT):
+        self.entry("recouped", BACK, -principal, 0, NEWER_LOT, account, of=dict(of_seq=of_seq))
 
     def hold(self, principal, bonus=0, lot=NEWER_LOT, node=A, account=ACCOUNT):
         self.insert("trib.holding", node=node, account=account, lot=lot, unit=1 if lot > 0 else 2, principal=principal,
@@ -46,13 +53,11 @@ class Amounts(RowsCase):
         self.insert("trib.lot_terms", lot=lot, account=ACCOUNT, item="massage", per_use=8000)
 
     def due(self):
-        return self.rows("SELECT DISTINCT due_principal, due_bonus FROM trib.next_recoupment(0)")
+        """(principal, bonus); (0, 0) also if no recoupment is waiting."""
+        return (self.rows("SELECT DISTINCT due_principal, due_bonus FROM trib.next_recoupment(0)") or [(0, 0)])[0]
 
-    def end(self):
-        self.call("trib.end_recoupment", self.value("SELECT id FROM trib.exception"))
-
-    def test_no_more_is_taken_than_hq_has_handed_out_before_the_lost_grant_came_back(self):
-        """The pool lacks 500. What HQ has not handed out blindly is missing because a store's entry is lost."""
+    def test_no_more_is_taken_than_the_account_has_received_since_the_lost_grant(self):
+        """The pool lacks 500."""
         self.hold(1000)
         for body, at_ms, fen, more, expected in (
                 ("granted", AFTER, 700, {}, 500),
@@ -66,19 +71,38 @@ class Amounts(RowsCase):
                 ("adjusted", AFTER, 700, dict(decision=dict(at_ms=AFTER)), 0)):
             with self.case(body, at_ms, fen, more):
                 self.entry(body, at_ms, -fen, **more)
-                self.grant_again(500)
-                self.make_good(500)
 
-                self.assertEqual(self.due(), [(expected, 0)])
+                self.settle(500)
 
-    def test_a_grant_after_the_recovery_or_before_a_step_of_the_clock_is_not_blind(self):
+                self.assertEqual(self.due(), (expected, 0))
+
+    def test_what_a_store_has_returned_since_the_lost_grant_was_not_received(self):
         self.hold(1000)
-        self.grant_again(500)
-        self.entry("granted", BACK, -500)
-        self.entry("granted", BEFORE, -500)
-        self.make_good(500)
+        self.entry("granted", AFTER, -700)
+        for recalled_ms, fen, expected in ((LOST, 700, 500), (AFTER, 600, 100), (AFTER, 700, 0)):
+            with self.case(recalled_ms, fen):
+                self.give_back(fen, recalled_ms)
 
-        self.assertEqual(self.due(), [(0, 0)])
+                self.settle(500)
+
+                self.assertEqual(self.due(), (expected, 0))
+
+    def test_nothing_is_taken_for_what_has_expired_since(self):
+        self.hold(1000, 1000)
+        self.hold(1000, lot=POINTS_LOT)
+        for column, days, expected in (("expires", 2, (500, 100)), ("expires", -2, (500, 0)),
+                                       ("principal_expires", -2, (0, 100))):
+            with self.case(column, days):
+                self.grant_twice(500, 100)
+
+                self.rows(f"UPDATE trib.holding SET {column} = {{}} WHERE lot = {{}}", self.day(days), LOT)
+
+                self.assertEqual(self.due(), expected)
+        for lot, expected in ((-202001, 0), (-299912, 50)):
+            with self.case(lot):
+                self.grant_twice(50, lot=lot)
+
+                self.assertEqual(self.due(), (expected, 0))
 
     def test_each_kind_of_value_pays_only_for_its_own_kind(self):
         self.grant_twice(500, 100)
@@ -89,14 +113,14 @@ class Amounts(RowsCase):
             with self.case(held):
                 self.hold(*held)
 
-                self.assertEqual(self.due(), [expected])
+                self.assertEqual(self.due(), expected)
 
     def test_points_pay_for_points(self):
         self.grant_twice(50, lot=POINTS_LOT)
         self.hold(1000)
-        self.hold(30, lot=-202712)
+        self.hold(30, lot=-299912)
 
-        self.assertEqual(self.due(), [(30, 0)])
+        self.assertEqual(self.due(), (30, 0))
 
     def test_a_package_gives_whole_uses_of_its_own(self):
         self.make_package(LOT)
@@ -110,36 +134,51 @@ class Amounts(RowsCase):
                 self.grant_twice(*twice)
                 self.hold(*held, lot=LOT)
 
-                self.assertEqual(self.due(), [expected])
+                self.assertEqual(self.due(), expected)
 
     def test_nothing_is_taken_twice_also_after_a_merge(self):
-        self.grant_twice(500)
+        seq = self.grant_twice(500)
         self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
         self.hold(1000, account=OTHER_ACCOUNT)
 
-        self.recoup(200, account=OTHER_ACCOUNT)
-        self.recoup(77, account=OTHER_ACCOUNT, of_lot=NEWER_LOT)
+        self.recoup(seq, 200, OTHER_ACCOUNT)
+        self.recoup(seq + 1, 77, OTHER_ACCOUNT)
 
-        self.assertEqual(self.due(), [(300, 0)])
+        self.assertEqual(self.due(), (300, 0))
 
-    def test_an_exception_without_entries_takes_nothing(self):
+    def test_a_changed_exception_takes_no_more_than_the_signed_entry_has_made_good(self):
         self.hold(1000)
+        self.hold(1000, account=OTHER_ACCOUNT)
+        seq = self.grant_twice(500)
+        for account, facts, expected in ((ACCOUNT, {"principal_due": 900}, 500), (ACCOUNT, {"seq": seq - 1}, 0),
+                                         (OTHER_ACCOUNT, {}, 0)):
+            with self.case(account, facts):
+                self.rows("UPDATE trib.exception SET account = {}, evidence = evidence || {}", account, facts)
 
-        self.insert("trib.exception", kind="granted_twice", account=ACCOUNT, evidence={"lot": str(LOT), "value": 500})
+                self.assertEqual(self.rows("SELECT DISTINCT due_principal FROM trib.next_recoupment(0)"), [(expected,)])
 
-        self.assertEqual(self.due(), [(0, 0)])
+    def test_a_waived_amount_is_not_taken_with_a_later_one(self):
+        self.hold(1000)
+        self.entry("granted", AFTER, -501)
+        self.settle(500)
+        self.rows("UPDATE trib.exception SET state = 'closed', closed_at = now()")
+
+        self.settle(7)
+
+        self.assertEqual(self.due(), (1, 0))
 
     def test_the_exception_stays_for_the_chains_loss_and_no_later_top_up_pays_for_it(self):
-        self.grant_twice(500)
+        seq = self.grant_twice(500)
         for taken, state in ((499, "open"), (500, "closed")):
             with self.case(taken):
-                self.recoup(taken)
+                self.recoup(seq, taken)
 
-                self.end()
+                self.call("trib.end_recoupment", self.value("SELECT id FROM trib.exception"))
                 self.hold(1000)
 
-                self.assert_row("trib.exception", state=state, evidence={"lot": "9", "value": 500, "came_back": taken})
-                self.assertEqual(self.due(), [])
+                self.assert_row("trib.exception", state=state,
+                                evidence={"lot": "9", "value": 500, "seq": seq, "came_back": taken})
+                self.assertEqual(self.due(), (0, 0))
 
 
 RULES = {
@@ -205,7 +244,7 @@ class AfterBooksResume(Cards, RestoreCase):
     @pytest.mark.extended
     def test_it_waits_for_an_offline_holder_and_a_second_restore_takes_nothing_more(self):
         publish(self.chain, RULES)
-        card = self.pooled(10000, 1000)
+        card = self.pooled(11000)
         dump = self.night()
         self.spend(self.c, card, 600)
         self.restore_without_region_2(dump)
@@ -214,13 +253,14 @@ class AfterBooksResume(Cards, RestoreCase):
 
         self.heal_region_2()
         self.wait_losses(["open", "600", ""])
+        self.hq(f"accounts/{self.account(card)}/close", "books_unverified", cause="customer", expected_amount=10000,
+                to="cash")
         self.chain.restart(self.chain.hq())
         self.chain.heal(self.a)
         self.wait_losses(["closed", "600", "600"])
         self.restore_without_region_2(dump)
         self.heal_region_2(epoch=3)
 
-        self.wait_losses(["closed", "600", "600"])
         self.prove("books_restored", "audit_log_cut")
         self.assertEqual(self.of_card(card), 9400)
 
