@@ -142,6 +142,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/journal/journal_included.c',
     'io/journal/journal_memberships.c',
     'io/journal/journal_next.c',
+    'io/journal/journal_online.c',
     'io/journal/journal_orders.c',
     'io/journal/journal_payments.c',
     'io/journal/journal_pin.c',

@@ -289,6 +289,7 @@ struct agent_loaded {
 	bool is_receipt_refund; /* the receipt is a refund that put money onto the card */
 	bool is_credit_cancelled; /* the sale was refunded onto the card here, and that was undone */
 	bool is_other_account; /* REFUND: its card or account is not that of the receipt */
+	bool is_payment_used; /* a lane for `online` has used the gateway's payment for another order (CR29) */
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
 	struct queued_order

@@ -29,6 +29,13 @@ static enum code verb_decide(const struct agent_case *x)
 	const struct agent_verb_row *v = agent_verb_row(x->c->verb);
 	enum code code = v->needs_account ? agent_judge_card(x->c, x->l) : CODE_OK;
 
+	/* CR29 This comes first, because after any other refusal trib-crm refunds the payment. */
+	if (x->l->is_payment_used) {
+		x->facts->param = "payment_ref";
+		x->facts->detail =
+			DETAIL("这笔支付已用于另一个订单", "another order has used this payment");
+		return CODE_ORDER_CONFLICT;
+	}
 	if (code !=
 	    /* HQ notifies only the stores that hold value, so our state may be outdated */
 	    CODE_OK) {

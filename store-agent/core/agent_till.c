@@ -17,6 +17,7 @@
  *   state of the host                   see agent_gate.c
  *   witness                             refused, for verbs that may pay out
  *   the order's store payments          see payment.h
+ *   the gateway's payment is used       order_conflict, at a lane for `online`
  *   the verb's own decision             an entry, or a refusal that changes nothing
  *
  * For a cancel the key comes first: a repeated key gets its own answer again, whether the order is

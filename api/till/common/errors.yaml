@@ -492,7 +492,8 @@ components:
       type: object
       description: >-
         An order with this verb and number exists with other contents: `txn`, `at` and `business_day` say which. For a
-        cancel: the same receipt has a later refund.
+        cancel: the same receipt has a later refund. At a lane for `online`, with the `param` `payment_ref`: another
+        order has used the gateway's payment.
       x-other-messages:
         - zh: 这笔退款仍然有效，不能取消：其中扫付款码收的款会原路退回，请勿另付；现金等其余部分照常退给顾客。
           en: >-

@@ -5,6 +5,9 @@
 
 #include "common/core/till/till.h"
 
+#define RENEWAL_STEM_BYTES \
+	29 /* of crm.renewal_order(). An order's number may add one digit (RN2) */
+
 /* The plan with this id, also if it is not on sale; or NULL. `rules` may be NULL. */
 const Trib__V1__MembershipPlan *membership_plan_named(const Trib__V1__RuleSet *rules,
 						      const char *id);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/membership_plan.h"
 #include "common/io/fault.h"
 #include "common/io/json_text.h"
 #include "common/io/log.h"
@@ -21,7 +22,6 @@
 #define PEERS 3
 #define JOBS_PER_PEER 8
 #define NOT_NOTED "not_noted"
-#define STEM_BYTES 29 /* of crm.renewal_order() */
 
 /* A step that is under way. */
 struct job {
@@ -210,6 +210,12 @@ static void on_store_answer(void *ctx, const struct http_result *r)
 	enum gateway_outcome outcome = outcome_of(r, answer, &code);
 	struct job *j = ctx;
 
+	/* CR29 After a refusal, the gateway would refund a payment whose credit stands. */
+	if (strcmp(code, "order_conflict") == 0 &&
+	    gateway_has(json_object_get(answer, "error"), "param", "payment_ref")) {
+		outcome = GATEWAY_FAILED;
+		code = "other_order";
+	}
 	if (is_step(j, "credit"))
 		FAULT_POINT("crm.payment_after_credit");
 	else
@@ -432,21 +438,21 @@ static bool note_step(const struct job *j)
 
 /* A gateway confirms only that a number was paid. So the number must be one of ours, and name the order. A renewal's
  * has a stem and the count of earlier attempts. Its order has that stem, and counts those that were cancelled (RN2).
- * Otherwise a changed row could have any payment credited again and again. */
+ * Otherwise a changed row could have a payment credited again, under a number that ONLINE does not compare (CR29). */
 static bool is_own_order(const struct job *j)
 {
 	const char *number = text_of(j, "number"), *order_no = order_no_of(j);
 
 	if (number[0] != 'R')
 		return payment_is_number(number);
-	if (optional_of(j, "plan") == NULL || strlen(number) <= STEM_BYTES ||
-	    strncmp(order_no, number, STEM_BYTES) != 0)
+	if (optional_of(j, "plan") == NULL || strlen(number) <= RENEWAL_STEM_BYTES ||
+	    strncmp(order_no, number, RENEWAL_STEM_BYTES) != 0)
 		return false;
-	order_no += STEM_BYTES;
-	number += STEM_BYTES;
+	order_no += RENEWAL_STEM_BYTES;
+	number += RENEWAL_STEM_BYTES;
 	if (order_no[0] == '\0')
 		return true;
-	return order_no[0] != '0' && order_no[strspn(order_no, "0123456789")] == '\0' &&
+	return order_no[0] >= '1' && order_no[0] <= '9' && order_no[1] == '\0' &&
 	       strtoul(order_no, NULL, 10) <= strtoul(number, NULL, 10);
 }
 

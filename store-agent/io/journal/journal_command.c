@@ -305,6 +305,8 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		if (verb == AGENT_VERB_SALE)
 			(void)journal_load_queued(j, c->order_no, &l->core.queued);
 		journal_load_payments(j, verb, c->order_no);
+		if (c->is_for_online && !c->is_quote && !l->core.by_order.is_found)
+			l->core.is_payment_used = journal_is_payment_used(j, c);
 	}
 	if (c->verb == AGENT_VERB_CLOSE_DAY)
 		journal_load_day(j, c);

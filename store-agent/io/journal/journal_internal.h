@@ -636,6 +636,10 @@ void journal_history_order(struct journal *j, enum agent_verb verb, const char *
 /* Add to j->loaded what else the command needs of earlier incarnations. */
 void journal_load_history(struct journal *j, const struct agent_command *c);
 
+/* journal_online.c: the value of agent_loaded.is_payment_used for an order of a lane for `online`. An entry
+ * that is not here yet is noted in j->loaded. */
+bool journal_is_payment_used(struct journal *j, const struct agent_command *c);
+
 /* journal_read.c: read a lane from the statement's first four columns. */
 void journal_lane_read(sqlite3_stmt *st, struct journal_lane *ret);
 

@@ -228,6 +228,33 @@ class Memberships(PaymentCase):
         for gateway, number in zip(GATEWAYS, numbers):
             self.assertEqual(self.match_bill(gateway, number), [["matched"]])
 
+    def test_cr29_a_changed_plan_credits_no_payment_again_and_refunds_none(self):
+        member, visitor = self.visit()
+        top_up, sale = self.credited(visitor, PRICE // 100), self.start_purchase(visitor)
+        self.pay(sale)
+        self.wait_payment(sale, state="credited")
+        rows = f"number IN {top_up, sale}"
+        self.addCleanup(self.chain.sql, f"DELETE FROM crm.payment WHERE {rows}")
+
+        self.chain.sql("UPDATE crm.payment SET state = 'paid', step = 'credit', due_at = created_at,"
+                       f" expected_terms = NULL, plan = CASE WHEN plan IS NULL THEN 'month' END WHERE {rows}")
+        wait_until(lambda: not self.chain.sql(
+            f"SELECT 1 FROM crm.payment WHERE {rows} AND step IS NOT NULL AND failures = 0"))
+
+        self.assertEqual((self.sales_of(member), self.principal(member)), (1, PRICE))
+        self.assertEqual(self.chain.sql(f"SELECT state, reason FROM crm.payment WHERE {rows}"),
+                         [["paid", "other_order"]] * 2)
+
+    def test_cr29_a_renewal_s_payment_makes_one_of_the_orders_of_its_cycle(self):
+        member = self.card()
+        stem = f"R{member['account'][:20]}20270101"
+
+        codes = [self.sell(member, order_no=stem + digit, tender={"type": "wechat", "payment_ref": payment})
+                 for digit, payment in (("9", "1"), ("", "1"), ("", "2"), ("1", "2"), ("9", "1"))]
+
+        self.assertEqual(codes, ["ok", "order_conflict", "ok", "order_conflict", "ok"])
+        self.assertEqual(self.sales_of(member), 2)
+
     def test_only_support_refunds_a_payment_and_the_gateway_pays_it_out(self):
         member, visitor = self.visit()
         numbers = [self.start_purchase(visitor) for _ in range(2)]

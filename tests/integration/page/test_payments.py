@@ -54,7 +54,8 @@ class Payments(PaymentCase):
     def test_a_row_cannot_have_a_store_payment_credited_or_a_renewal_under_another_order(self):
         stem = "R" + "a" * 20 + "20270101"
         rows = (("SP" + "0" * 27, "NULL", "NULL"), (f"{stem}0", f"'{stem}'", "NULL"), (f"{stem}1", f"'{stem}2'", "'p'"),
-                (f"{stem}2", f"'{stem}01'", "'p'"), (f"{stem}3", "'again'", "'p'"))
+                (f"{stem}2", f"'{stem}01'", "'p'"), (f"{stem}3", "'again'", "'p'"),
+                (f"{stem}10", f"'{stem}10'", "'p'"))
         made_up = f"FROM crm.payment WHERE number IN {tuple(number for number, _, _ in rows)}"
         self.addCleanup(self.chain.sql, f"DELETE {made_up}")
 
