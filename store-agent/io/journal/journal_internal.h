@@ -362,6 +362,12 @@
 			"ORDER BY back")                                                           \
 	X(HISTORY_RANGE, "SELECT -back, bytes, head FROM history_entry "                           \
 			 "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                      \
+	X(HISTORY_OF_ACCOUNT,                                                                      \
+	  "WITH named AS MATERIALIZED (SELECT id FROM " JOURNAL_KIN " "                            \
+	  "UNION SELECT card FROM card_state WHERE account = ?1) "                                 \
+	  "SELECT -back, bytes FROM history_day JOIN history_entry "                               \
+	  "ON back BETWEEN -(incarnation << 32 | last_seq) AND -(incarnation << 32 | first_seq) "  \
+	  "WHERE day = ?2 AND EXISTS (SELECT 1 FROM named WHERE instr(bytes, id)) ORDER BY back")  \
 	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, ?2, ?3)")                     \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \
 	X(DOWN_SIGN, "UPDATE down SET signed = ?2 WHERE seq = ?1")                                 \

@@ -332,16 +332,12 @@ def close_store(case):
 
 
 def replace_host(case):
-    def follow(s):
-        for visit in (x for m in s.members for x in m.check_ins if x.store == STORES[1]):
-            visit.is_counted = False
-
     old = case.chain.replace(STORES[1])
     wait_until(lambda: case.hq(f"stores/{STORES[1]}/incarnations")["items"][0]["state"] == "ended")
     case.chain.kill(old)
     wait_until(lambda: case.chain.health(case.chain.store(STORES[1])).get("history") == "complete")
     case.wait_for_clocks()
-    return follow
+    return lambda s: None
 
 
 def change_rules(changes):

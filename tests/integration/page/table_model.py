@@ -320,7 +320,6 @@ class CheckIn:
     store: str
     day: datetime.date
     order_no: str
-    is_counted: bool = True  # by its store's present host
 
 
 Session = collections.namedtuple("Session", "visitor began_on step")
@@ -429,8 +428,7 @@ class Member:
         return [x for thing in self.pausable(day) for x in thing.pauses if not x.is_free and x.is_unfinished(day)]
 
     def entries_left(self, store, day):
-        return int("gold" in self.tiers(day)
-                   and not any(x.is_counted and (x.store, x.day) == (store, day) for x in self.check_ins))
+        return int("gold" in self.tiers(day) and not any((x.store, x.day) == (store, day) for x in self.check_ins))
 
     def add_period(self, plan, sale, day, entry):
         """`entry` orders the sales that merged accounts have made on one day."""

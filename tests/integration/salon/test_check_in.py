@@ -141,6 +141,25 @@ class OneDay(GymCase):
         self.assertEqual(refused["reason"], "used_up")
         self.check_in(self.a, other, "towel", expect="card_blocked")
 
+    def test_a_new_host_counts_the_day_s_check_ins_that_are_not_cancelled(self):
+        used, undone, undone_later, merged = (self.member() for _ in range(4))
+        remaining = self.booked_card(self.a, 100)
+        visits = {card: self.check_in(self.b, card) for card in (used, undone, undone_later, merged)}
+        self.call(self.b, f"orders/{visits[undone]['order_no']}/cancel", 200, verb="sale")
+        self.chain.wait_booked()
+        self.hq(f"accounts/{self.account(merged)}/merge", into=self.account(remaining), reason="one member")
+        self.chain.wait_at_rest()
+
+        old, new = self.chain.replace("0102"), self.chain.store("0102")
+        wait_until(lambda: self.at_hq("GET", "stores/0102/incarnations")["items"][0]["state"] == "ended")
+        self.chain.kill(old)
+        wait_until(lambda: self.chain.health(new).get("history") == "complete")
+        self.call(new, f"orders/{visits[undone_later]['order_no']}/cancel", 200, verb="sale")
+
+        self.assertEqual([self.refusal(new, card)["reason"] for card in (used, remaining)], ["used_up"] * 2)
+        self.check_in(new, undone)
+        self.check_in(new, undone_later)
+
 
 @pytest.mark.slow
 class AgreedPrice(GymCase):
