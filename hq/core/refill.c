@@ -163,6 +163,8 @@ struct refill_decision refill_decide(const struct refill_case *c, struct spendin
 		return (struct refill_decision){ 0 };
 	if (!c->is_online || c->has_open_want) /* AV3, AV4 */
 		return (struct refill_decision){ .stays_due = true };
+	if (c->n_slices >= REFILL_MAX_SLICES) /* AV12 */
+		return (struct refill_decision){ 0 };
 	account_balance(a->pool, c->today, &pool);
 	pooled = pool.principal + pool.bonus;
 	for (const struct wants_holder *h = a->holders; h < a->holders + a->n_holders; h++) {

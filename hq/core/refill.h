@@ -21,6 +21,8 @@
  *   AV10 HQ refills no blocked or merged account.
  *   AV11 The usual store gets what a sale takes first. If the pool has some of that, the store is refilled up to its
  *        target, however little it lacks. The refill leaves room for what another store is about to return of it.
+ *   AV12 A store that has REFILL_MAX_SLICES of the account gets no refill. A full store would return each grant,
+ *        and the refill would stay due for ever.
  *
  * AV8 is in the agent's journal_pin.c, and AV9 in its agent_refund.c. */
 #ifndef TRIB_HQ_REFILL_H
@@ -55,11 +57,15 @@ struct refill_sums { /* of an account's value, in fen */
 /* False if refill_decide() would grant nothing, so that HQ need not read the account's slices. */
 bool refill_may_be_due(const Trib__V1__AccountType *type, const struct refill_sums *s);
 
+/* The remaining slices are for the store's own top-ups, and for the grants of its wants. */
+#define REFILL_MAX_SLICES (ACCOUNT_MAX_SLICES - 128)
+
 struct refill_case {
 	const Trib__V1__AccountType *type;
 	const struct wants_account
 		*account; /* as read for a want of value; not active if blocked or merged */
 	uint32_t stream; /* of the usual store */
+	size_t n_slices; /* that it has of the account, or that are in transit to it; of all units */
 	int32_t today;
 	bool is_online, has_open_want;
 	int64_t quota_left; /* in fen; HELD_MAX: no limit */

@@ -43,6 +43,8 @@ static void run(void *ctx);
 static struct worker worker = { .run = run };
 
 _Static_assert(AT_ONCE == 100, "as in the statement `due`");
+_Static_assert(REFILL_MAX_SLICES + SLICES_OF_CARD <= ACCOUNT_MAX_SLICES,
+	       "the last grant fits (AV12)");
 
 /* AV3 A store that its relay has only presented counts as reachable for some seconds. That is not
  * enough here, so the store itself must have sent something. A host that was shut down counts as offline at once. */
@@ -67,6 +69,19 @@ static bool meets_want(const struct account_view *v, const uint8_t *id)
 	       account_view_is_overtaken(v, refills.stream, id);
 }
 
+static size_t count_slices(const struct account_view *v, const struct hq_stream *s)
+{
+	struct account_part part;
+	int row = v->first;
+	size_t n = 0;
+
+	while (account_view_next(v, &row, &part)) {
+		if (part.node == holder_of(s->node, s->incarnation))
+			n += part.n_slices;
+	}
+	return n;
+}
+
 /* Decide the refill of the balance that row i is about. */
 static struct refill_decision decide(const struct account_view *v, int i, struct wants_account *a)
 {
@@ -85,6 +100,7 @@ static struct refill_decision decide(const struct account_view *v, int i, struct
 		.type = rules_account_type(tier_review_rules(v->h), a->pool->type),
 		.account = a,
 		.stream = s->index,
+		.n_slices = count_slices(v, s),
 		.today = v->today,
 		.is_online = may_get_grants(v->h, s),
 		.has_open_want = meets_want(v, id),

@@ -138,6 +138,7 @@ bool account_view_next(const struct account_view *v, int *row, struct account_pa
 				      .bonus = pg_int(r, *row, VIEW_BONUS),
 				      .wanted = pg_int(r, *row, VIEW_MOVED),
 				      .own = pg_int(r, *row, VIEW_OWN),
+				      .n_slices = (size_t)pg_int(r, *row, VIEW_ISSUER),
 				      .slices = pg_text(r, *row, VIEW_ENTRIES) };
 	(*row)++;
 	return true;

@@ -72,6 +72,7 @@ struct account_part {
 	int64_t principal, bonus; /* that can be spent on the reader's day */
 	int64_t wanted; /* what of it the reader wants */
 	int64_t own; /* the part of that whose lots the reader issued */
+	size_t n_slices; /* also expired ones, and those with an item */
 	const char *
 		slices; /* what is wanted, as text for account_view_wanted(); borrowed from the rows */
 };

@@ -45,11 +45,11 @@ coalesce({last_day} - date '1970-01-01', 2147483647)
 -- For each holder and unit, a row with the sums of what is live, of what is wanted (`moved`), and of the part of that
 -- which the reader issued (`own`). Slices in transit count for the store that gets them; their lots' terms are in the
 -- pool's row. Unless a lot is wanted, a store's `entries` lists the wanted slices for read_slice() in account_view.c.
--- As rows of their own, they would need another subquery.
+-- As rows of their own, they would need another subquery. The column `issuer` has the number of slices.
 SELECT r.node, NULL::int8 AS lot, r.unit,
 	least(sum(s.p), {HELD_MAX})::int8 AS principal,
 	least(sum(s.b), {HELD_MAX})::int8 AS bonus,
-	NULL::date AS expires, NULL::int4 AS issuer, NULL::timestamptz AS issued_at,
+	NULL::date AS expires, count(*)::int4 AS issuer, NULL::timestamptz AS issued_at,
 	NULL::int8 AS issued_principal, NULL::int8 AS issued_bonus,
 	least(sum(m.wanted), {HELD_MAX})::int8 AS moved,
 	string_agg(concat_ws(' ', r.lot, s.p, s.b, {DAY(r.expires)}, {DAY(r.principal_expires)},

@@ -292,6 +292,20 @@ class UsualStore(UsualCase):
             self.assertEqual((usual, sum(held.values())), ("A", 51000))
             self.assertGreaterEqual(held["A"], 10000)
 
+    @pytest.mark.extended
+    def test_refills_end_while_the_usual_store_has_room_for_more_lots(self):
+        card = self.opened(paid=0)
+
+        for host in (self.host, self.other):
+            for _ in range(700):
+                self.top_up(host, card, 5)
+        self.chain.wait_at_rest()
+        usual, held = self.holders(self.account(card))
+
+        self.assertEqual((usual, held["A"] + held["pool"], held["A"] > 3500), ("A", 7000, True))
+        self.assertEqual(self.chain.sql("TABLE trib.refill_due"), [])
+        self.top_up(self.host, card, 5)
+
     def test_refills_wait_at_their_quota_and_count_against_no_other(self):
         used = ("SELECT trib.quota_used('refilled', 'store', code, store), trib.quota_used('fetched', 'store', code, "
                 "store) FROM trib.store WHERE code = '0101'")

@@ -157,6 +157,29 @@ static void a_refill_leaves_room_for_a_bonus_that_is_coming_back(void **state)
 	assert_int_equal(refill_decide(&c, &order).amount, 30000);
 }
 
+static void a_store_with_very_many_slices_ends_its_refill(void **state)
+{
+	static struct spending_order order;
+	static struct account pool;
+	const struct wants_account a = { .is_active = true, .pool = &pool };
+	struct refill_case c = { .type = rules_account_type(NULL, "default"),
+				 .account = &a,
+				 .stream = A,
+				 .n_slices = REFILL_MAX_SLICES - 1,
+				 .is_online = true,
+				 .quota_left = HELD_MAX };
+
+	(void)state;
+	pool.slices[pool.n_slices++] = (struct slice){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+						       .principal = 500,
+						       .expires = LOT_NEVER,
+						       .principal_expires = LOT_NEVER };
+	assert_int_equal(refill_decide(&c, &order).amount, 500);
+	c.n_slices++;
+	assert_int_equal(refill_decide(&c, &order).amount, 0);
+	assert_false(refill_decide(&c, &order).stays_due);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -166,6 +189,7 @@ int main(void)
 		cmocka_unit_test(only_another_stores_surplus_is_a_return_that_causes_a_refill),
 		cmocka_unit_test(a_short_pool_is_granted_only_if_no_return_is_coming),
 		cmocka_unit_test(a_refill_leaves_room_for_a_bonus_that_is_coming_back),
+		cmocka_unit_test(a_store_with_very_many_slices_ends_its_refill),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
