@@ -430,9 +430,10 @@ static bool note_step(const struct job *j)
 			       "refunded_by", "trib-crm", "cause", "merchant", "refunds", 1)) == 0;
 	if (is_step(j, "credit") && optional_of(j, "subscription") != NULL && is_by_gateway(j))
 		return payment_records_note(json_pack(
-			       "{s:s, s:s, s:s, s:I}", "number", text_of(j, "number"),
+			       "{s:s, s:s, s:s, s:I, s:s}", "number", text_of(j, "number"),
 			       "subscription", text_of(j, "subscription"), "gateway",
-			       text_of(j, "gateway"), "amount", number_of(j, "amount"))) == 0;
+			       text_of(j, "gateway"), "amount", number_of(j, "amount"), "order_no",
+			       order_no_of(j))) == 0;
 	return true;
 }
 

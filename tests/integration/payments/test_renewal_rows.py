@@ -219,6 +219,13 @@ class Renewals(RowsCase):
 
             self.assertEqual(self.rows("SELECT order_no, amount, step FROM crm.payment"), rows)
 
+    def test_the_file_restores_a_lost_charge_with_the_order_that_it_has_paid(self):
+        line = dict(number=ORDER + "1", order_no=ORDER + "1", subscription=ID, gateway="wechat", amount=2500)
+
+        self.call("crm.copy_payments", "", json.dumps([line]), 70, "next", NOON)
+
+        self.assert_row("crm.payment", order_no=ORDER + "1", step="query")
+
     def test_the_hand_over_of_an_earlier_subscription_counts_as_paid_for_three_days(self):
         self.offer()
         self.rows("UPDATE crm.subscription SET due_at = now()")
