@@ -67,7 +67,8 @@ components:
         catalog, close a day without `pos`, quote, make, cancel and refund its own top-ups, quote, sell and refund
         memberships with one tender (`wechat` or `alipay` with `payment_ref`, or `stored_value`, which needs the `pin`
         except for a renewal that is due), cancel such a sale that has not succeeded, claim a coupon, refund any store's
-        membership onto the card, and open a card with an `Idempotency-Key` and without `card_no` or `account_type`.
+        membership onto the card, get the result of an order, and open a card with an `Idempotency-Key` and without
+        `card_no` or `account_type`.
         Each such card counts against the quota `misses`. Its other calls get `unauthorized`.
     counter:
       type: apiKey

@@ -210,7 +210,7 @@ enum who {
 	WHO_ADMIN,
 	WHO_PAIRER, /* the administrator; `manage` */
 	WHO_READER, /* lane or administrator; a right to serve customers */
-	WHO_ORDER, /* lane or administrator; an employee, whose rights the handler judges */
+	WHO_ORDER, /* lane, also for `online`, or administrator; an employee, whose rights the handler judges */
 	WHO_REFUND_QUOTE, /* any lane, also for `online`; a right to serve customers */
 	WHO_OFFERS, /* lane, also for `online`, or administrator; an employee */
 	WHO_PAIRED, /* lane, also for `online`, or administrator; nothing */

@@ -102,7 +102,7 @@ class Online(Numbered, unittest.TestCase):
 
         self.assertEqual(admitted, {"/v1/cards", "/v1/days/{}/close", "/v1/health", "/v1/catalog", "/v1/top-up-quotes",
                                     "/v1/top-ups", "/v1/orders/{}/cancel", "/v1/refunds", "/v1/refund-quotes",
-                                    "/v1/sales", "/v1/quotes", "/v1/coupons/claim"})
+                                    "/v1/sales", "/v1/quotes", "/v1/coupons/claim", "/v1/orders/{}"})
         self.assertEqual(self.call("POST", "/v1/days/2020-01-01/close", {"pos": {"count": 1}})[0], "bad_value")
 
     def test_only_online_pairs_such_a_lane_and_not_for_a_manager(self):
