@@ -115,6 +115,7 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/payments/gateway_probe.c',
   'io/payments/payment_records.c',
   'io/payments/payment_worker.c',
+  'io/payments/refund_check.c',
   'io/payments/refund_worker.c',
   'io/payments/renewal_monitor.c',
   'io/payments/renewal_settings.c',

@@ -52,6 +52,7 @@ CREATE TABLE crm.payment (
 	failed_at timestamptz,
 	voided_at timestamptz,
 	void_seq bigint,               -- the refund waits until the host's journal is booked up to here (SP6)
+	void_mac text,                 -- shows that trib-crm has got the void (SP15)
 	CHECK ((step IS NULL) = (due_at IS NULL)),
 	CHECK (node IS NOT NULL OR (step IS NULL) = (state IN ('credited', 'refunded', 'closed'))),
 	CHECK (plan IS NULL OR package IS NULL),

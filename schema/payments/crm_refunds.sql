@@ -216,7 +216,7 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 $$;
 
 -- Returns the amount to request for a refund, or null if nothing shows that it is due. A payout's is that of its entry
--- (SP14). Any other refund is the only one of a payment that waits for it.
+-- (SP14). Any other refund is the only one of a payment that waits for it; refund_check.h then verifies that.
 CREATE OR REPLACE FUNCTION crm.amount_due(r crm.refund, p crm.payment) RETURNS bigint LANGUAGE sql STABLE AS $$
 	SELECT e.amount
 	FROM book.payouts_to_payers(book.range_of_txn(r.txn)) e
@@ -386,7 +386,7 @@ BEGIN
 			WHERE id = r.id;
 		END IF;
 		RETURN NEXT to_jsonb(r) || jsonb_build_object(
-			'merchant', p.merchant, 'total', p.amount,
+			'merchant', p.merchant, 'total', p.amount, 'credits', p.credits, 'void_mac', p.void_mac,
 			'former_number',
 			CASE r.attempt WHEN 1 THEN NULL WHEN 2 THEN r.id ELSE r.id || 'N' || r.attempt - 1 END
 		);

@@ -199,6 +199,9 @@ BEGIN
 		WHERE number = p.number
 		RETURNING * INTO p;
 	END IF;
+	IF p.txn IS NULL AND q.void_mac <> coalesce(p.void_mac, '') THEN -- SP15
+		UPDATE crm.payment SET void_mac = q.void_mac WHERE number = p.number;
+	END IF;
 	IF q.void_seq IS NOT NULL AND p.voided_at IS NULL THEN
 		UPDATE crm.payment
 		SET voided_at = at, void_seq = q.void_seq, incarnation = q.incarnation, pay_by = least(pay_by, at),

@@ -53,7 +53,7 @@ paths:
         `host_not_fenced`: only the store can void it. 409 `payment_not_unused`: it is unpaid, used or refunded.
       x-title: [撤销扫码收款, Void a store payment]
       x-rights: [books, propose]
-      x-crm-statement: void_payment
+      x-crm-handler: call_void_payment
       parameters: [{name: number, in: path, required: true, schema: {type: string, minLength: 1, maxLength: 64}}]
       requestBody:
         required: true

@@ -1,7 +1,8 @@
-/* The call by which support refunds an online payment. */
+/* The calls by which support refunds an online payment, and finance voids a store payment. */
 #include "crm/io/api/routes.h"
 #include "crm/io/payments/payment_records.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/refund_check.h"
 #include "crm/io/api/payments.sql.h"
 
 /* The refund goes on even if it cannot be noted. After a restore, support would then have to repeat it. */
@@ -18,4 +19,10 @@ static void on_refund_begun(struct call *c, const PGresult *rows)
 void call_refund_payment(struct call *c)
 {
 	call_query_row(c, via_reader, STATEMENT(begin_refund), on_refund_begun);
+}
+
+void call_void_payment(struct call *c)
+{
+	call_set(c, "mac", refund_check_void_mac(call_text(c, "number")));
+	call_query_row(c, via_reader, STATEMENT(void_payment), call_reply_row);
 }

@@ -89,13 +89,13 @@ SELECT coalesce((SELECT answer FROM begun), {PAYMENT}) AS answer,
 FROM crm.payment p
 WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])
 
--- name: void_payment(number, caller, now)
+-- name: void_payment(number, caller, mac, now)
 -- columns: answer, error
 -- Voids an unused store payment of a fenced host. If the host has voided it itself, this ends the wait for entries that
 -- were lost with the host. A repeat changes nothing.
 WITH voided AS (
 	UPDATE crm.payment p
-	SET voided_at = coalesce(voided_at, @now::timestamptz), void_seq = 0, refunded_by = @caller
+	SET voided_at = coalesce(voided_at, @now::timestamptz), void_seq = 0, void_mac = @mac, refunded_by = @caller
 	WHERE number = @number AND {MAY_VOID}
 	RETURNING {PAYMENT} AS answer
 )

@@ -306,7 +306,7 @@ static json_t *next_order_no(const struct job *j)
 	const char *credit = next_credit(j);
 
 	return json_sprintf("%s%s", text_of(j, "refund_number"),
-			    credit != NULL ? credit + strlen("ONLINE") : "");
+			    credit != NULL ? credit + strcspn(credit, "-") : "");
 }
 
 /* ONLINE refuses the cancel if a delayed request has made the refund after all. The step's repeat then counts it. */
@@ -439,7 +439,8 @@ static bool note_step(const struct job *j)
 
 /* A gateway confirms only that a number was paid. So the number must be one of ours, and name the order. A renewal's
  * has a stem and the count of earlier attempts. Its order has that stem, and counts those that were cancelled (RN2).
- * Otherwise a changed row could have a payment credited again, under a number that ONLINE does not compare (CR29). */
+ * Otherwise a changed row could have a payment credited again, under a number that ONLINE does not compare (CR29). Or
+ * it could have another member's order refunded under this payment's refund number (CR30). */
 static bool is_own_order(const struct job *j)
 {
 	const char *number = text_of(j, "number"), *order_no = order_no_of(j);
@@ -466,7 +467,8 @@ static void begin_step(struct job *j)
 		[GATEWAY_CHARGE] = "charge",
 	};
 
-	if (is_step(j, "credit") && is_by_gateway(j) && !is_own_order(j)) {
+	if ((is_step(j, "refund") || (is_step(j, "credit") && is_by_gateway(j))) &&
+	    !is_own_order(j)) {
 		end_step(j, GATEWAY_FAILED, "other_order");
 		return;
 	}

@@ -9,6 +9,7 @@
 #include "crm/io/instance.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/payment_records.h"
+#include "crm/io/payments/refund_check.h"
 #include "crm/io/payments/renewal_worker.h"
 
 #define POLL_S 1.
@@ -127,6 +128,21 @@ static void query_former(struct job *j)
 	gateway_client_call(j->d, j->gateway, GATEWAY_QUERY_REFUND, &order, on_former_answer, j);
 }
 
+/* An obstacle ends nothing: the check is repeated, and after an hour finance sees the refund. */
+static void on_checked(void *ctx, const char *obstacle)
+{
+	struct job *j = ctx;
+
+	if (obstacle != NULL)
+		end_step(j, GATEWAY_FAILED, obstacle);
+	else if (j->d->workers.is_stopped)
+		end_step(j, GATEWAY_FAILED, "gateway_unreachable");
+	else if (json_text_or_null(j->row, "former_number") != NULL)
+		query_former(j);
+	else
+		send_call(j);
+}
+
 /* No gateway knows what finance has decided. The user's note may name the customer, so it stays out of the file. */
 static void note_end(struct job *j)
 {
@@ -146,8 +162,8 @@ static void begin_step(struct job *j)
 		note_end(j);
 	else if (j->gateway == NULL)
 		end_step(j, GATEWAY_FAILED, "no_keys");
-	else if (call_of(j) == GATEWAY_REFUND && json_text_or_null(j->row, "former_number") != NULL)
-		query_former(j);
+	else if (call_of(j) == GATEWAY_REFUND)
+		refund_check_begin(j->d, j->gateway, j->row, on_checked, j);
 	else
 		send_call(j);
 }

@@ -11,6 +11,7 @@
 #include "crm/io/instance.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/gateway_probe.h"
+#include "crm/io/payments/refund_check.h"
 #include "crm/io/payments/store_payments.sql.h"
 
 #define POLL_S 0.5
@@ -305,6 +306,9 @@ void store_payments_ask(struct crmd *d, json_t *question, const char *code, doub
 	if (code != NULL)
 		add_refusal(d, question);
 	(void)json_object_set_new(question, "is_merchant_guessed", json_boolean(code == NULL));
+	if (json_is_integer(json_object_get(question, "void_seq")))
+		(void)json_object_set_new(question, "void_mac",
+					  refund_check_void_mac(json_text(question, "number")));
 	text = provider_dump(question);
 	db_query(d->stores, "SELECT crm.ask_store_payment($1, $2, $3)", 3,
 		 (const char *const[]){ text, setting_of(d, "confirm_seconds", confirm_s),

@@ -123,3 +123,12 @@ class PaymentCase(PageCase):
     def refunded(self, number):
         """The fen that the gateway has paid back."""
         return self.gateways.refunded(self.gateways.orders[number])
+
+    def forge_refund(self, number, change):
+        """Change a payment's row as the database's owner. Returns the fen that the gateway has then paid back."""
+        row, refund = f"crm.payment WHERE number = '{number}'", f"crm.refund WHERE payment = '{number}'"
+        self.addCleanup(self.chain.sql, f"DELETE FROM {row}; DELETE FROM {refund}")
+        self.chain.sql(f"DELETE FROM {refund}; UPDATE crm.payment SET state = 'refunding', due_at = created_at,"
+                       f" {change} WHERE number = '{number}'")
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM {refund} AND (reason = 'not_due' OR state = 'refunded')"))
+        return self.refunded(number)

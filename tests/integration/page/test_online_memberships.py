@@ -255,6 +255,37 @@ class Memberships(PaymentCase):
         self.assertEqual(codes, ["ok", "order_conflict", "ok", "order_conflict", "ok"])
         self.assertEqual(self.sales_of(member), 2)
 
+    def test_cr30_a_changed_row_refunds_no_payment_whose_credit_stands(self):
+        member, visitor = self.visit()
+
+        paid = [self.forge_refund(self.credited(visitor, "10"), "step = 'pay_out', paid_out = amount"),
+                self.forge_refund(self.credited(visitor, "10", "alipay"), "step = 'pay_out', paid_out = 300"),
+                self.forge_refund(self.credited(visitor, "10"), "step = 'cancel', plan = 'month'"),
+                self.forge_refund(self.bought(visitor), "step = 'credit', plan = 'silver'")]
+
+        self.assertEqual((paid, self.principal(member), self.sales_of(member)), ([0] * 4, 3000, 1))
+
+    def test_cr30_a_changed_row_refunds_no_payment_that_may_still_be_credited(self):
+        number = self.start(self.visit()[1], "10")
+        self.gateways.pay(number)
+
+        self.assertEqual(self.forge_refund(number, "step = 'pay_out', paid_out = amount"), 0)
+
+    def test_cr30_a_changed_row_refunds_no_more_than_online_has_paid_out_of_that_payment(self):
+        own, other = self.cancelled(), self.cancelled()
+        number = own[1]
+        for suffix, (member, of, credit) in (("-1-1", own), ("-1-2", other)):
+            self.till("/v1/sales", {"card_no": member["card_no"], "amount": credit - 100, "pin": PIN})
+            self.at_rest()
+            (txn,), = self.chain.sql("SELECT c.credits[1] FROM crm.payment, book.membership_credits(txn, true) c"
+                                     f" WHERE number = '{of}'")
+            self.assertEqual(self.lane("/v1/refunds", order_no=f"RF{number[2:]}{suffix}", of={"txn": txn}), "ok")
+
+        paid = [self.forge_refund(number, f"step = 'pay_out', paid_out = {fen}, credits = '{{ONLINE-1-1, {second}}}'")
+                for fen, second in ((200, "ONLINE-1-1"), (200, "ONLINE-1-1#"), (200, "ONLINE-1-2"), (100, "NULL"))]
+
+        self.assertEqual(paid, [0, 0, 0, 100])
+
     def test_only_support_refunds_a_payment_and_the_gateway_pays_it_out(self):
         member, visitor = self.visit()
         numbers = [self.start_purchase(visitor) for _ in range(2)]

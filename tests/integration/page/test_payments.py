@@ -67,6 +67,19 @@ class Payments(PaymentCase):
         wait_until(lambda: not self.chain.sql(f"SELECT 1 {made_up} AND step = 'credit' AND failures = 0"))
         self.assertEqual(self.chain.sql(f"SELECT reason {made_up}"), [["other_order"]] * len(rows))
 
+    def test_cr30_a_row_cannot_have_another_payment_s_order_refunded(self):
+        member, visitor = self.visit()
+        number, made_up = self.credited(visitor, "10"), "R" + "b" * 20 + "202701010"
+        self.addCleanup(self.chain.sql, f"DELETE FROM crm.payment WHERE number = '{made_up}';"
+                        f" DELETE FROM crm.refund WHERE payment = '{made_up}'")
+
+        self.chain.sql("INSERT INTO crm.payment (number, order_no, plan, account, gateway, amount, created_at, due_at,"
+                       f" state, step) SELECT '{made_up}', number, 'p', account, gateway, amount, created_at,"
+                       f" created_at, 'refunding', 'refund' FROM crm.payment WHERE number = '{number}'")
+
+        wait_until(lambda: self.payment(made_up)["reason"] or self.payment(made_up)["paid_out"])
+        self.assertEqual((self.payment(made_up)["reason"], self.principal(member)), ("other_order", 1000))
+
     def test_a_top_up_shows_its_bonus_first_and_pays_in_a_store_while_online_is_down(self):
         member, visitor = self.visit()
         offers = visitor.get(visitor.get("/").link("Top up"))

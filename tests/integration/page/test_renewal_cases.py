@@ -264,6 +264,13 @@ class Spring(RenewalCase):
         self.assertEqual(self.events, [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE),
                                         '{"tier": "gold", "months": 1}']])
 
+    def test_cr30_a_changed_row_refunds_no_charge_whose_sale_stands(self):
+        number = self.numbers_of(self.members["alipay"])[0]
+
+        paid = self.forge_refund(number, "step = 'cancel', order_no = left(order_no, 29) || '7', transaction = '1'")
+
+        self.assertEqual(paid, 0)
+
     def test_no_rule_of_a_gateway_was_broken_and_the_books_are_right(self):
         self.assertEqual((self.gateways.violations, self.chain.tribctl("books", "check")["differences"]), ([], []))
 

@@ -327,6 +327,18 @@ class Refunds(RefundCase):
         wait_until(lambda: self.refunds(payment)[0]["reason"] == "former_not_closed" or self.requests(payment) > 1)
         self.assertEqual((self.kept(payment), self.requests(payment)), (7000, 1))
 
+    def test_sp15_a_used_payment_is_not_refunded_when_its_row_says_that_it_is_voided(self):
+        payment = self.sold()
+        number = payment["payment_ref"]
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM crm.payment WHERE number = '{number}' AND txn IS NOT NULL"))
+        self.addCleanup(self.chain.sql, f"DELETE FROM crm.refund WHERE payment = '{number}'; UPDATE crm.payment"
+                        f" SET state = 'credited', step = NULL, due_at = NULL WHERE number = '{number}'")
+
+        self.chain.sql(f"SELECT crm.begin_void_refund(p, created_at) FROM crm.payment p WHERE number = '{number}'")
+
+        wait_until(lambda: self.refunds(payment)[0]["reason"] == "not_due" or self.requests(payment))
+        self.assertEqual((self.kept(payment), self.requests(payment)), (PRICE, 0))
+
 
 @pytest.mark.slow
 class LostMachine(RefundCase):
