@@ -88,7 +88,9 @@
  *       break MD2.
  *  MD23 If HQ has handed out value before a lost grant of the same slice came back, it takes what the pool then lacks
  *       from the account's remaining value. Otherwise the member would keep a balance that they have spent. The chain
- *       bears what the account no longer has. HQ never takes more than the account has received since that grant. */
+ *       bears what the account no longer has. HQ never takes more than the account has received since that grant.
+ *  MD24 A lost store whose code was enrolled again comes back under another code, and fenced. So its entries are booked
+ *       as late ones, and no two hosts sell under one code. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

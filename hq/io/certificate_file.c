@@ -58,13 +58,11 @@ void certificate_file_add(const struct hqd *h, const uint8_t *certificate, size_
 		log_event(LOG_LEVEL_WARNING, "not_written", "file=%s", FILE_NAME);
 }
 
-/* If another node has taken a store's code or number since, HQ cannot admit the store any more. */
 static bool is_lost(struct hqd *h, const Trib__V1__Certificate *c)
 {
 	if (!c->has_node)
 		return streams_find_relay(h, c->curve_key.data) == NULL;
-	return streams_find(h, c->node, c->incarnation) == NULL &&
-	       streams_find_newest(h, c->store) == h->by_node[c->node];
+	return streams_find(h, c->node, c->incarnation) == NULL;
 }
 
 void certificate_file_find_lost(struct hqd *h, bool (*found)(const Trib__V1__Signed *certificate))

@@ -160,6 +160,7 @@ struct hq_stream {
 	int64_t health_ms; /* when it arrived, by hq_mono_ms(); 0: not in this process */
 	int64_t complete_ms; /* the last health_ms at which retention.c has found all its entries booked */
 	char software[SOFTWARE_MAX + 1];
+	char certified_code[STORE_CODE_MAX]; /* by which its host prices; `code` differs only by MD24 */
 	int32_t first_region; /* of its certificate */
 	int32_t *moved_to; /* the regions that it has been in since; owned */
 	size_t n_moves;

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -110,10 +111,13 @@ static void read_signed(struct hqd *h, struct hq_stream *s)
 	s->run = store_health_claim(s->claim, s->sign_key, &a);
 	arena_reset(&a);
 	s->first_region = s->region;
+	memcpy(s->certified_code, s->code, sizeof(s->code));
 	if (payload_unpack_signed(&a, s->certificate, s->certificate_len, &m) < 0 ||
 	    payload_unpack_certificate(&a, m->payload.data, m->payload.len, &c) < 0)
 		return; /* books check reports such a certificate */
 	s->first_region = c->region;
+	if (c->store != NULL)
+		snprintf(s->certified_code, sizeof(s->certified_code), "%s", c->store);
 	s->branch_of = streams_find(h, s->node, c->branch_of);
 	ingest_set_branch_of(h->ingest, s->index, c->branch_of);
 }

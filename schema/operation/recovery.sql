@@ -220,12 +220,22 @@ $$;
 -- Recovers a store's certificate, which adds the next incarnation and fences the one before. It changes nothing of an
 -- incarnation that HQ knows, so a revocation always wins. The store's settings follow with the incarnation's first
 -- message.
+--
+-- If another host has enrolled with the store's code since, the store comes back under a new code, and opens the
+-- exception `code_taken`. Its hosts are fenced at once, because their receipts have the other host's names (MD24).
 CREATE OR REPLACE FUNCTION trib.take_incarnation(b trib.back) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	rival text := (SELECT code FROM trib.store WHERE code = b.code AND store <> b.store AND state <> 'new');
 BEGIN
-	IF b.incarnation <> 1 + (SELECT coalesce(max(incarnation), 0) FROM trib.incarnation WHERE store = b.store)
-		OR EXISTS (SELECT FROM trib.store WHERE code = b.code AND store <> b.store AND state <> 'new')
-	THEN
+	IF b.incarnation <> 1 + (SELECT coalesce(max(incarnation), 0) FROM trib.incarnation WHERE store = b.store) THEN
 		RETURN;
+	END IF;
+	IF rival IS NOT NULL THEN
+		b.code := left(rival, 8) || '_' || b.store; -- a code has at most 15 characters
+
+		INSERT INTO trib.exception (kind, store, evidence)
+		SELECT 'code_taken', b.store, jsonb_build_object('store', rival)
+		WHERE b.incarnation = 1;
 	END IF;
 
 	-- A store that never had a host gives way if it has only this code, or only this number. It may have been
@@ -248,6 +258,7 @@ BEGIN
 	)
 	VALUES (b.store, b.incarnation, 'active', b.signed, b.sign_key, b.curve_key, b.head, b.down_head);
 
+	PERFORM trib.take_fence(b.store, b.incarnation, 0) WHERE rival IS NOT NULL;
 	PERFORM trib.fence_lost_hosts();
 END
 $$;

@@ -60,6 +60,11 @@ const ADVICE = {
     '请核查该主机被盗之后的流水，并调整受影响的会员卡。',
     'Look at that host’s entries since the theft, and adjust the cards that they concern.',
   ],
+  code_taken: [
+    '原主机的交易已记在这个临时门店名下，该主机不再营业。请让它保持联网，直到流水传完；然后关闭这个临时门店，把会员转入下方所示的门店。',
+    'The earlier host’s trade is booked under this extra store, and that host sells no more. Keep it online until it ' +
+      'has sent all its entries. Then close the extra store, and give its members to the store below.',
+  ],
   enrolled_twice: [
     '总部只接纳后入网的主机，原主机的交易没有入账。请停用原主机并保留它的磁盘，对照小票补录其上的开卡、充值和消费，并告知财务。',
     'HQ admits only the later host, so the trade of the earlier one is not in the books. Stop using that host, and ' +

@@ -17,7 +17,7 @@ static struct ingest_rules find(void *ctx, uint32_t stream, uint64_t version)
 	struct ingest_rules r = { .state = RULES_AT_HAND,
 				  .is_replaced = version < b->h->rules_version,
 				  .starts_s = p != NULL ? p->starts_s : 0,
-				  .by = { .store = s->code,
+				  .by = { .store = s->certified_code,
 					  .region = s->first_region,
 					  .moved_to = s->moved_to,
 					  .n_moves = s->n_moves } };

@@ -80,7 +80,7 @@ void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnati
 		    json_pack("{s:i}", "seq", 0));
 }
 
-/* Another host that has enrolled in place of the certificate's, or of its predecessor; NULL: there is none. */
+/* Another host that has the numbers of the certificate's, or of its predecessor; NULL: there is none. */
 static const struct hq_stream *find_rival(const struct hqd *h, const Trib__V1__Certificate *c)
 {
 	const struct hq_stream *same = streams_find(h, c->node, c->incarnation),
@@ -88,9 +88,7 @@ static const struct hq_stream *find_rival(const struct hqd *h, const Trib__V1__C
 
 	if (same != NULL)
 		return streams_has_sign_key(same, c->sign_key) ? NULL : same;
-	if (before != NULL)
-		return streams_has_sign_key(before, c->prev_sign_key) ? NULL : before;
-	return h->by_node[c->node] == NULL ? streams_find_newest(h, c->store) : NULL;
+	return before == NULL || streams_has_sign_key(before, c->prev_sign_key) ? NULL : before;
 }
 
 bool recovery_job_report_rival(const Trib__V1__Certificate *c)

@@ -6,6 +6,7 @@ has to wait for a time in order to show that HQ does not continue."""
 
 import concurrent.futures
 import contextlib
+import json
 import os
 import pathlib
 import subprocess
@@ -23,6 +24,8 @@ from restore_case import BackedUpChain, RestoreCase, restart_all_but
 
 NUMBERS = "SELECT skips, first_rules FROM trib.chain"
 NODE_OF_0202 = "SELECT store FROM trib.store WHERE code = '0202'"
+OFFER_OF_0202 = {"name": "offer", "account_types": [{"name": "default"}],
+                 "promotions": [{"id": "opening", "type": "fixed", "value": 30, "stores": ["0202"]}]}
 STORED = "SELECT 1 FROM trib.stored_revocation UNION ALL SELECT 1 FROM trib.card_due"
 
 
@@ -491,8 +494,13 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         chain.wait_books(epoch=1)
         chain.cut(chain.relay(1), "reset")
         lost = chain.add_store("0202", 2)
-        for _ in range(3):  # its journal is longer than that of the new host will be
-            self.card(lost, 100)
+        rules = pathlib.Path(chain.dir, "rules.json")
+        rules.write_text(json.dumps(OFFER_OF_0202))
+        version = chain.publish_rules(str(rules))
+        wait_until(lambda: chain.health(lost)["rules_version"] == version)
+        self.lost_cards = [self.card(lost, 100) for _ in range(3)]  # its journal is longer than the new host's will be
+        self.order(lost, "sales", card_no=self.lost_cards[0], lines=[{"sku": "tea", "qty": 1000, "amount": 60}])
+        self.wait_for(lost)
         chain.kill(chain.replace("0202"))
         chain.kill(chain.store("0202"))
         chain.forget(chain.store("0202"))
@@ -513,21 +521,30 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         chain.wait_books()
         self.spend(new, self.booked_card(neighbour, 500), 200)
         self.wait_for(new)
-        self.prove("books_restored", "enrolled_twice", "enrolled_twice")
         self.assertEqual([x["state"] for x in chain.tribctl("store", "incarnations", "0202")], ["active"])
         self.assertEqual(chain.sql(NODE_OF_0202) == [[node]], has_same_number)
+        return node
 
-    def test_a_host_that_enrols_with_its_code_gets_another_number_and_each_lost_host_is_reported_once(self):
-        self.enrol_lost_store_again(has_same_number=False)
+    def test_its_trade_is_booked_under_another_code_if_a_new_host_has_taken_its_own(self):
+        extra = f"0202_{self.enrol_lost_store_again(has_same_number=False)}"
+
+        self.chain.tribctl("store", "close", extra, "--yes", "--release", "--home", "0202", *REASON)
+        self.chain.tribctl("store", "release", extra, *REASON)
+
+        self.spend(self.chain.store("0201"), self.lost_cards[1], 100)
+        self.prove("books_restored", "code_taken")
+        self.assertEqual([self.of_card(card) for card in self.lost_cards], [70, 0, 100])
+
+    def test_its_hosts_do_not_disturb_a_new_host_with_the_same_number(self):
+        """Each lost host is reported once."""
+        self.enrol_lost_store_again(has_same_number=True)
+        self.prove("books_restored", "enrolled_twice", "enrolled_twice")
         self.chain.sql("UPDATE trib.exception SET state = 'closed'")
 
         self.chain.restart(self.chain.relay(2))
 
         self.spend(self.chain.store("0201"), self.booked_card(self.first, 500), 200)
         self.prove()
-
-    def test_its_hosts_do_not_disturb_a_new_host_with_the_same_number(self):
-        self.enrol_lost_store_again(has_same_number=True)
 
 
 @pytest.mark.slow
