@@ -361,6 +361,12 @@ BEGIN
 			UPDATE trib.incarnation
 			SET is_repaired = true
 			WHERE store = b.store AND incarnation = b.incarnation;
+
+			-- The fence may have come back first, and then counted as a replacement.
+			UPDATE trib.exception
+			SET state = 'closed', closed_at = now()
+			WHERE kind = 'left_on_host' AND state = 'open' AND store = b.store
+				AND evidence->'incarnation' = to_jsonb(b.incarnation);
 		WHEN 'settings' THEN
 			PERFORM trib.take_settings(b);
 			IF b.staff IS NOT NULL THEN
