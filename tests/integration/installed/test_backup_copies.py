@@ -120,7 +120,8 @@ def enrol_offline_store(case):
 @pytest.mark.extended
 class Older(CopyCase):
     def test_an_older_backup_undoes_no_dismissal_and_forgets_no_store(self):
-        """A restore lies in between, so the newest certificates also have a lost host of the machine's own store."""
+        """A restore lies in between, so the newest certificates also have a lost host of the machine's own store.
+        The newest copy has a damaged file, so the restore takes the one before."""
         self.there("echo 'dual_approval = no' >>/etc/tributary/hq.conf && systemctl restart trib-hq")
         self.wait_verified()
         self.tribctl("user add wang --role auditor")
@@ -129,11 +130,12 @@ class Older(CopyCase):
         self.lose_and_restore()
         self.tribctl(f"user disable wang {WHY}")
         enrol_offline_store(self)
-        self.there("trib-backup tend")
+        self.there("trib-backup tend && printf '{' >/var/lib/trib-hq/approvals && trib-backup tend")
 
         printed = self.lose_and_restore(f"--backup {json.loads(older)[-1]['id'][:8]} --no-wait")
 
         self.assertIn("0201", printed)
+        self.assertIn("the file approvals is damaged", printed)
         self.expect(1, "has its host already", f"tribctl store enroll 0201 --region 1 {WHY}")
         self.assertEqual([u["state"] for u in self.tribctl("user list") if u["name"] == "wang"], ["disabled"])
         self.assertEqual(self.counter.health()["incarnation"], 3)

@@ -257,19 +257,32 @@ def end_approvals(hq):
         hq.write("approvals", json.dumps({**json.loads(hq.read("approvals")), "permits": {}, "approved": {}}))
 
 
+def read_staged(path):
+    return path.read_bytes() if path.is_file() and not path.is_symlink() else None
+
+
 def take_records(repository, snapshot):
     """Replace the files that no restore may undo by those of this snapshot. Returns its manifest, and the certificates
-    of the nodes that ran on its machine."""
+    of the nodes that ran on its machine. Raises Failure, and changes nothing, if its approvals are damaged."""
     manifest = repository.manifest(snapshot)
     stage_files(repository, snapshot["id"], *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin")))
-    for service in services.find_all():
-        folder = STAGE / manifest["paths"].get(str(service.data_dir), str(service.data_dir)).lstrip("/")
-        for saved in (folder / name for name in copies.URGENT if service.is_enrolled()):
-            if saved.is_file() and not saved.is_symlink():
-                service.write(saved.name, saved.read_text("utf-8", "replace"))
-    certificates = [path.read_bytes().hex() for path in STAGE.rglob("certificate.bin")
-                    if path.is_file() and not path.is_symlink()]
+    certificates = [saved.hex() for saved in map(read_staged, STAGE.rglob("certificate.bin")) if saved]
+    folders = [(s, STAGE / manifest["paths"].get(str(s.data_dir), str(s.data_dir)).lstrip("/"))
+               for s in services.find_all() if s.data_dir.is_dir()]
+    files = [(s, name, saved.decode("utf-8", "replace")) for s, folder in folders for name in copies.URGENT
+             if (saved := read_staged(folder / name)) is not None]
     shutil.rmtree(STAGE)
+    try:
+        for text in (text for _, name, text in files if name == "approvals"):
+            dict(json.loads(text))
+    except (TypeError, ValueError):
+        raise Failure(tr("the file approvals is damaged", "approvals 文件已损坏")) from None
+    if any(s.kind == "relay" and s.is_enrolled() and s.certificate() not in certificates for s, _ in folders):
+        say("warning: this machine's relay was enrolled again since, so HQ knows only the nodes of the older state",
+            "注意：本机的中继此后重新入网过，因此总部只认得较早状态中的节点")
+        files = [(s, name, text) for s, name, text in files if name not in ("certificates", "stolen-relays")]
+    for service, name, text in files:
+        service.write(name, text)
     return manifest, certificates
 
 
@@ -363,7 +376,8 @@ def restore_files(target, record):
     sign_packages()
     recent.restore_spools()
     save.keep_newest(target, manifest["books"])
-    _, newer = take_newest_records(target, record["position"])
+    newest, newer = take_newest_records(target, record["position"])
+    record["has_newer_records"] = newest is not None
     end_approvals(services.find_hq())
     record["certificates"] = {s.unit: s.certificate() for s in services.find_all()
                               if s.kind == "store" and s.is_enrolled()}
@@ -575,6 +589,18 @@ def restore_store(hq, token, store, record):
     return code, manager_code
 
 
+def wait_for_crm(crm, record):
+    """With the users of a newer snapshot, HQ refuses a token that was revoked or replaced since the backup."""
+    try:
+        wait_for(crm.unit, lambda: is_ready(crm))
+    except Failure:
+        if not record["has_newer_records"]:
+            raise
+        say(f"warning: {crm.unit} is not ready. If it was revoked or enrolled again since the backup, enrol it again; "
+            f"see journalctl -u {crm.unit}",
+            f"注意：{crm.unit} 未能就绪。如果它在备份之后被吊销或重新入网过，请让它重新入网；请查看 journalctl -u {crm.unit}")
+
+
 def start_others(record):
     """Start trib-crm, which must not act on books that still lack entries, the timers, and Caddy."""
     start("trib-backup.timer", "trib-alerts.timer")
@@ -582,7 +608,7 @@ def start_others(record):
         if crm.kind == "crm" and crm.is_enrolled():
             start(crm.unit)
             if all(record["hosts"].values()) and not record["newer"]:
-                wait_for(crm.unit, lambda crm=crm: is_ready(crm))
+                wait_for_crm(crm, record)
             else:  # an unfinished restore would prevent all backups
                 say(f"warning: {crm.unit} may be newer than these books; see journalctl -u {crm.unit}",
                     f"注意：{crm.unit} 可能是在这份账目之后才启用的，请查看 journalctl -u {crm.unit}")
