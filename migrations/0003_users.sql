@@ -73,6 +73,7 @@ CREATE TABLE trib.exception (
 	walk_in uuid
 );
 CREATE INDEX ON trib.exception (store) WHERE kind IN ('rules_unknown', 'rules_outdated');
+CREATE INDEX ON trib.exception (account) WHERE kind = 'granted_twice';
 CREATE INDEX ON trib.exception (closed_by) WHERE closed_by IS NOT NULL;
 CREATE INDEX ON trib.exception (account) WHERE account IS NOT NULL AND closed_at IS NULL;
 CREATE INDEX ON trib.exception (store, ((evidence->>'seq')::bigint)) WHERE kind = 'quarantined';

@@ -50,6 +50,10 @@ struct http_request;
 	  "总部尚未确认账目是最新的，暂不作任何决定。“设置 › 诊断”或 tribctl doctor 会说明在等什么。", \
 	  "HQ decides nothing until it knows that its books are up to date. Settings › Diagnostics " \
 	  "or tribctl doctor says what it waits for.") \
+	X(HQ_ERROR_ACCOUNT_RECOVERING, 409, "books_unverified", \
+	  "总部恢复备份后，该账户的余额尚未核清。请让各门店联网，并在“异常”中查看这张卡。", \
+	  "This account's balance is not settled yet after a restore of HQ. Bring all stores " \
+	  "online, and look for this card under Exceptions.") \
 	X(HQ_ERROR_ANSWER_NOT_KEPT, 409, "already_done", \
 	  "使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。", \
 	  "A request with this Idempotency-Key has been done. Its answer was personal, and is not kept.") \

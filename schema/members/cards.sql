@@ -1377,6 +1377,7 @@ LANGUAGE sql STABLE AS $$
 			WHEN a.account IS NULL THEN 'unknown_account'
 			WHEN a.is_sent_back THEN 'in_old_system'
 			WHEN EXISTS (SELECT FROM trib.card_redo_open r WHERE r.account = a.account)
+				OR EXISTS (SELECT FROM trib.recoupment r WHERE r.account = ANY (trib.kin(a.account)))
 				THEN 'account_recovering'
 		END,
 		a.account, h.node, h.lot, h.principal, h.bonus,

@@ -3,14 +3,18 @@
 --
 -- An entry has its time (field 4) and its effects (15), each with lot (1), principal (3) and bonus (4).
 
--- Returns how much of a slice in the pool the account has received since the slice's last lost grant or decision, less
--- what has come back to the pool. It counts HQ's entries before `before_seq`. If the pool lacks more than that, then a
--- store's entry is lost, or an expiry or adjustment was repeated. The member has received nothing by those.
+-- Returns how much the account has received twice of a slice, of which the pool lacks `short_p` and `short_b`. It
+-- counts HQ's entries before `before_seq` that were decided after the slice's last lost grant or decision.
+--
+-- That is at most what the account has received by these entries, less what stores have returned since. If the pool
+-- lacks more, a store's entry is lost. An expiry or adjustment may have been repeated, so what it has taken is not due.
 --
 -- An entry that was booked again was decided earlier: at the time (6) of its decision (27), or at field 9 of a grant. A
--- store's clock may be wrong, so its return has the time (4) of the last down message that it covers (12).
-CREATE OR REPLACE FUNCTION trib.received_since_loss(
-	of uuid, of_lot bigint, before_seq bigint, OUT principal bigint, OUT bonus bigint
+-- store's clock may be wrong, so its return has the time (4) of the last down message that it covers (12). If that
+-- message is packed, the return's own time counts, less a minute, because a grant follows its return at once.
+CREATE OR REPLACE FUNCTION trib.received_twice(
+	of uuid, of_lot bigint, short_p bigint, short_b bigint, before_seq bigint,
+	OUT principal bigint, OUT bonus bigint
 )
 LANGUAGE sql STABLE AS $$
 	WITH effect AS MATERIALIZED (
@@ -31,22 +35,31 @@ LANGUAGE sql STABLE AS $$
 		FROM effect
 		WHERE store = 0
 	),
-	received AS (
-		SELECT coalesce(decided_ms, booked_ms) AS at_ms, -p AS p, -b AS b
+	outflow AS (
+		SELECT coalesce(decided_ms, booked_ms) AS at_ms, -p AS p, -b AS b,
+			kind = ANY (trib.kind_nos('expired', 'adjusted')) AS is_void
 		FROM own
 		WHERE kind = ANY (trib.kind_nos(
 			'granted', 'moved', 'booked_out', 'refund', 'refund_top_up', 'made_good', 'recouped'
-		))
+		)) OR kind = ANY (trib.kind_nos('expired', 'adjusted')) AND p + b < 0
 		UNION ALL
-		SELECT trib.int_of(d.bytes, 4), e.p, e.b
+		SELECT coalesce(trib.number_of(trib.field_of(d.bytes, 4)), trib.int_of(e.bytes, 4) - 60000),
+			e.p, e.b, false
 		FROM effect e
-		JOIN trib.down_log d
+		LEFT JOIN trib.down_log d
 			ON (d.store, d.incarnation, d.seq) = (e.store, e.incarnation, trib.int_of(e.bytes, 12))
 		WHERE e.store <> 0
+	),
+	sums AS (
+		SELECT coalesce(sum(p) FILTER (WHERE NOT is_void), 0) AS got_p,
+			coalesce(sum(b) FILTER (WHERE NOT is_void), 0) AS got_b,
+			coalesce(sum(p) FILTER (WHERE is_void), 0) AS void_p,
+			coalesce(sum(b) FILTER (WHERE is_void), 0) AS void_b
+		FROM outflow
+		WHERE at_ms > (SELECT max(decided_ms) FROM own WHERE decided_ms <> booked_ms AND p + b < 0)
 	)
-	SELECT greatest(sum(p), 0)::bigint, greatest(sum(b), 0)::bigint
-	FROM received
-	WHERE at_ms > (SELECT max(decided_ms) FROM own WHERE decided_ms <> booked_ms AND p + b < 0)
+	SELECT greatest(least(short_p - void_p, got_p), 0)::bigint, greatest(least(short_b - void_b, got_b), 0)::bigint
+	FROM sums
 $$;
 
 -- Returns what the exception for the entry `made_good` at `seq` says about its recoupment, or '{}' if nothing is due.
@@ -59,18 +72,16 @@ LANGUAGE sql STABLE AS $$
 		WHEN unit = 2 THEN jsonb_build_object('seq', seq, 'points_due', due_p) -- unit 2 points
 		ELSE jsonb_build_object('seq', seq, 'principal_due', due_p, 'bonus_due', due_b)
 	END
-	FROM trib.received_since_loss(of, of_lot, seq) r,
-		LATERAL (SELECT least(p, r.principal), least(b, r.bonus)) due(due_p, due_b)
+	FROM trib.received_twice(of, of_lot, p, b, seq) due(due_p, due_b)
 $$;
 
--- The recoupments that have not ended. A user who closes the exception waives the rest.
+-- The recoupments that have not ended. Closing the exception changes no books, so it ends none.
 CREATE OR REPLACE VIEW trib.recoupment AS
 	SELECT id AS exception, account, (evidence->>'seq')::bigint AS seq,
 		coalesce(evidence->>'principal_due', evidence->>'points_due')::bigint AS principal,
 		coalesce((evidence->>'bonus_due')::bigint, 0) AS bonus
 	FROM trib.exception
-	WHERE kind = 'granted_twice' AND state = 'open' AND closed_at IS NULL
-		AND evidence ?| '{principal_due, points_due}';
+	WHERE kind = 'granted_twice' AND evidence ?| '{principal_due, points_due}';
 
 -- Returns what the entries `recouped` have taken for the entry `made_good` at `of_seq`, which is their field 1.
 CREATE OR REPLACE FUNCTION trib.recouped(of uuid, of_seq bigint, OUT principal bigint, OUT bonus bigint)
@@ -177,8 +188,8 @@ CREATE OR REPLACE FUNCTION trib.end_recoupment(exception bigint) RETURNS void LA
 	UPDATE trib.exception e
 	SET (evidence, state, closed_at) = (
 		SELECT e.evidence - '{principal_due, bonus_due, points_due}'::text[] || jsonb_build_object(fact, back),
-			CASE WHEN back >= lost THEN 'closed' ELSE 'open' END,
-			CASE WHEN back >= lost THEN now() END
+			CASE WHEN back >= lost THEN 'closed' ELSE e.state END,
+			coalesce(e.closed_at, CASE WHEN back >= lost THEN now() END)
 		FROM (
 			SELECT principal + bonus AS back,
 				coalesce(e.evidence->>'value', e.evidence->>'points')::bigint AS lost,
@@ -186,5 +197,5 @@ CREATE OR REPLACE FUNCTION trib.end_recoupment(exception bigint) RETURNS void LA
 			FROM trib.recouped(e.account, (e.evidence->>'seq')::bigint)
 		) x
 	)
-	WHERE e.id = exception AND e.state = 'open'
+	WHERE e.id = exception
 $$;

@@ -160,9 +160,9 @@ const ADVICE = {
   ],
   taken_over_twice: TAKE_OFF,
   granted_twice: [
-    '如有“待扣回”的数额，总部会在持有余额的门店联网后从卡内扣回；此时关闭异常即不再扣回。未能追回的部分由连锁企业承担，请告知财务。',
-    'If this shows an amount to take back, HQ takes it from the card when the stores that hold the balance are ' +
-      'online. Closing the exception waives it. What does not come back is the chain’s loss: notify finance.',
+    '如有“待扣回”的数额，总部会在持有余额的门店联网后自动从卡内扣回，无须手工调整。未能追回的部分由连锁企业承担，请告知财务。',
+    'If this shows an amount to take back, HQ takes it from the card by itself when the stores that hold the ' +
+      'balance are online. What does not come back is the chain’s loss: notify finance.',
   ],
   transferred_twice: [
     '次卡归后一位接收人所有。请告知该会员，并向转出人核实。',

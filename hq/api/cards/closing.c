@@ -50,7 +50,7 @@ static void on_previewed(void *ctx, const struct payout_result *r)
 		call_refuse(c, CODE_NOT_FOUND, "account", NULL, NULL);
 		break;
 	case PAYOUT_RECOVERING:
-		api_refuse(c->req, HQ_ERROR_BOOKS_UNVERIFIED);
+		api_refuse(c->req, HQ_ERROR_ACCOUNT_RECOVERING);
 		break;
 	case PAYOUT_IN_OLD_SYSTEM:
 		call_refuse(c, CODE_IN_OLD_SYSTEM, "account", NULL, NULL);

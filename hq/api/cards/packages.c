@@ -26,7 +26,7 @@ static void on_cancelled(void *req, const struct cancel_result *r)
 	char account[ACCOUNT_TEXT_BYTES];
 
 	if (r->is_recovering) {
-		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
+		api_refuse(req, HQ_ERROR_ACCOUNT_RECOVERING);
 		return;
 	}
 	if (r->err != 0) {

@@ -14,7 +14,9 @@
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/streams.h"
 
-/* The pause between two passes doubles. A recall ends with it, so that none empties a store after the recoupment. */
+#define LOOK_S 5.0 /* between two passes while all holders are offline */
+
+/* The pause after a pass with recalls doubles. A recall ends with it, so that none empties a store afterwards. */
 #define PAUSE_MIN_MS 1000u
 #define PAUSE_MAX_MS 60000u
 
@@ -37,6 +39,7 @@ static struct {
 	int64_t after; /* the last exception that this pass has dealt with */
 	int64_t exception; /* that the job has read; 0: none */
 	bool is_any_left; /* for another pass */
+	bool has_recalled;
 	uint32_t pause_ms;
 } pass; /* a process has one HQ */
 
@@ -65,11 +68,12 @@ static void recall(const PGresult *rows, const struct adjustment *a, struct card
 				 pg_int(rows, i, PRINCIPAL) > 0) ||
 				(a->lacking.bonus > 0 && pg_int(rows, i, BONUS) > 0);
 
-		if (s != NULL && can_help && cards_reach_of(b->h, s, account) == CANCEL_IN_REACH)
-			cards_recall(b, s, account,
-				     lot > 0 ? TRIB__V1__UNIT__UNIT_VALUE :
-					       TRIB__V1__UNIT__UNIT_POINTS,
-				     pg_null(rows, 0, TERMS) ? 0 : lot, pass.pause_ms);
+		if (s == NULL || !can_help || cards_reach_of(b->h, s, account) != CANCEL_IN_REACH)
+			continue;
+		cards_recall(b, s, account,
+			     lot > 0 ? TRIB__V1__UNIT__UNIT_VALUE : TRIB__V1__UNIT__UNIT_POINTS,
+			     pg_null(rows, 0, TERMS) ? 0 : lot, pass.pause_ms);
+		pass.has_recalled = true;
 	}
 }
 
@@ -109,10 +113,8 @@ static void take(const PGresult *rows, struct card_batch *b)
 
 static void decide(void *, const PGresult *rows, struct card_batch *b)
 {
-	if (PQntuples(rows) == 0) {
-		b->err = ERR_NOT_FOUND;
+	if (PQntuples(rows) == 0)
 		return;
-	}
 	pass.exception = pg_int(rows, 0, EXCEPTION);
 	if (pg_int(rows, 0, DUE_PRINCIPAL) + pg_int(rows, 0, DUE_BONUS) > 0)
 		take(rows, b);
@@ -122,11 +124,16 @@ static void decide(void *, const PGresult *rows, struct card_batch *b)
 
 static void end_pass(void)
 {
-	double next_s = pass.is_any_left ? pass.pause_ms / 1000. : WORKER_UNTIL_WOKEN;
+	double next_s = pass.is_any_left ? LOOK_S : WORKER_UNTIL_WOKEN;
 
+	if (pass.has_recalled) {
+		next_s = pass.pause_ms / 1000.;
+		pass.pause_ms = 2 * pass.pause_ms < PAUSE_MAX_MS ? 2 * pass.pause_ms : PAUSE_MAX_MS;
+	} else {
+		pass.pause_ms = PAUSE_MIN_MS;
+	}
 	pass.after = 0;
-	pass.is_any_left = false;
-	pass.pause_ms = 2 * pass.pause_ms < PAUSE_MAX_MS ? 2 * pass.pause_ms : PAUSE_MAX_MS;
+	pass.is_any_left = pass.has_recalled = false;
 	worker_done(&worker, next_s);
 }
 
@@ -134,7 +141,7 @@ static void on_done(void *, int err, const char *message)
 {
 	struct log_value v;
 
-	if (err != 0 && err != ERR_NOT_FOUND) {
+	if (err != 0) {
 		log_event(LOG_LEVEL_WARNING, "recoupment_put_off", "why=%s",
 			  log_quote(&v, message));
 		put_off();

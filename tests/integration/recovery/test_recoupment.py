@@ -3,6 +3,8 @@
 `Amounts` gives the SQL made-up entries. `AfterBooksResume` restores a real chain, and continues without a region.
 """
 
+import pathlib
+
 import pytest
 
 from cards_case import Cards
@@ -87,6 +89,35 @@ class Amounts(RowsCase):
 
                 self.assertEqual(self.due(), (expected, 0))
 
+    def test_a_return_whose_message_is_packed_counts_by_its_own_time(self):
+        self.hold(1000)
+        self.entry("granted", AFTER, -700)
+        for at_ms, expected in ((LOST + 5000, 500), (LOST + 90000, 100)):
+            with self.case(at_ms):
+                self.entry("slices_returned", at_ms, -600, store=A, down_seq=7)
+
+                self.settle(500)
+
+                self.assertEqual(self.due(), (expected, 0))
+
+    def test_a_repeated_adjustment_costs_nothing_though_a_refill_has_followed_it(self):
+        self.hold(1000)
+        self.entry("adjusted", AFTER, -450, decision=dict(at_ms=AFTER))
+        self.entry("granted", AFTER, -400)
+
+        self.settle(500)
+
+        self.assertEqual(self.due(), (50, 0))
+
+    def test_nobody_adjusts_the_account_meanwhile(self):
+        self.insert("trib.proposal", id=1, kind="account", subject="", action="adjust", terms={}, reason="",
+                    proposed_by="li")
+
+        self.grant_twice(500)
+
+        self.assertEqual(self.rows("SELECT DISTINCT why_not FROM trib.to_adjust(1, {})", ACCOUNT),
+                         [("account_recovering",)])
+
     def test_nothing_is_taken_for_what_has_expired_since(self):
         self.hold(1000, 1000)
         self.hold(1000, lot=POINTS_LOT)
@@ -157,11 +188,19 @@ class Amounts(RowsCase):
 
                 self.assertEqual(self.rows("SELECT DISTINCT due_principal FROM trib.next_recoupment(0)"), [(expected,)])
 
-    def test_a_waived_amount_is_not_taken_with_a_later_one(self):
+    def test_closing_the_exception_gives_nothing_away(self):
         self.hold(1000)
+        self.grant_twice(500)
+
+        self.rows("UPDATE trib.exception SET state = 'closed', closed_at = now()")
+
+        self.assertEqual(self.due(), (500, 0))
+
+    def test_an_earlier_loss_of_the_chain_is_not_taken_with_a_later_one(self):
         self.entry("granted", AFTER, -501)
         self.settle(500)
-        self.rows("UPDATE trib.exception SET state = 'closed', closed_at = now()")
+        self.call("trib.end_recoupment", self.value("SELECT id FROM trib.exception"))
+        self.hold(1000)
 
         self.settle(7)
 
@@ -240,6 +279,7 @@ class AfterBooksResume(Cards, RestoreCase):
         self.spend(self.a, one_lot, 9400)
         self.prove("books_restored", "granted_twice", loss=400)
         self.assertEqual([self.of_card(one_lot), self.of_card(emptied)], [0, 700])
+        self.assertNotIn("recoupment_put_off", pathlib.Path(self.chain.log("hq")).read_text("utf-8"))
 
     @pytest.mark.extended
     def test_it_waits_for_an_offline_holder_and_a_second_restore_takes_nothing_more(self):

@@ -175,7 +175,7 @@ static const char *kind_word(const struct page_request *r, const char *kind)
 		{ "reversal", "撤单", "Cancelled" },
 		{ "tier_changed", "等级变更", "Tier changed" },
 		{ "revived", "恢复过期余额", "Expired balance restored" },
-		{ "made_good", "补偿", "Compensation" },
+		{ "made_good", "系统恢复后的余额差额", "Difference after a system recovery" },
 		{ "recouped", "扣回重复发放的余额", "Value received twice taken back" },
 		{ "issued", "从旧系统转入", "Carried over" },
 		{ "booked_out", "转回旧系统", "Moved to the earlier system" },
