@@ -14,9 +14,6 @@ int journal_put_membership_facts(struct journal *j, const Trib__V1__AccountFacts
 	uint8_t *bytes;
 	int r;
 
-	/* Each membership and each award raises the number, so there is no row yet. */
-	if (f->memberships == NULL && f->tier_no == 0)
-		return 0;
 	st = journal_statement(j, f->memberships != NULL ? JOURNAL_MEMBERSHIP_FACTS_PUT :
 							   JOURNAL_MEMBERSHIP_FACTS_DROP);
 	journal_bind_blob(st, 1, f->account.data, f->account.len);

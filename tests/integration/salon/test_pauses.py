@@ -450,6 +450,19 @@ class OneDay(PauseCase):
 
         self.assertEqual(self.paid_until(card), "2028-03-12")
 
+    def test_a_store_forgets_the_pause_of_a_merged_accounts_package_once_that_is_cancelled(self):
+        gone, card = self.new_card(), self.new_card()
+        sold = self.buy_massage(self.a, gone)
+        self.pause(gone, **SUMMER)
+        self.chain.wait_at_rest()
+        self.hq(f"accounts/{self.account(gone)}/merge", into=self.account(card))
+        wait_until(lambda: self.seen(self.a, card).get("pauses"))
+
+        self.refund(self.a, sold, card_no=card, cause="customer")
+        self.chain.wait_at_rest()
+
+        self.assertEqual(self.seen(self.a, card).get("pauses", []), [])
+
     def test_the_books_check_notices_a_changed_pause(self):
         self.pause(self.holder()[0], **SUMMER)
 
