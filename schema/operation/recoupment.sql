@@ -6,8 +6,9 @@
 -- Returns how much the account has received twice of a slice, of which the pool lacks `short_p` and `short_b`. It
 -- counts HQ's entries before `before_seq` that were decided after the slice's last lost grant or decision.
 --
--- That is at most what the account has received by these entries, less what stores have returned since. If the pool
--- lacks more, a store's entry is lost. An expiry or adjustment may have been repeated, so what it has taken is not due.
+-- An expiry or adjustment may have been repeated, so what it has taken is not due. The other entries cannot have taken
+-- more than the account has received by them, less what stores have returned since. If the pool lacks more, a store's
+-- entry is lost. Nothing is due then, because that entry may explain all that is lacking.
 --
 -- An entry that was booked again was decided earlier: at the time (6) of its decision (27), or at field 9 of a grant. A
 -- store's clock may be wrong, so its return has the time (4) of the last down message that it covers (12). If that
@@ -58,7 +59,8 @@ LANGUAGE sql STABLE AS $$
 		FROM outflow
 		WHERE at_ms > (SELECT max(decided_ms) FROM own WHERE decided_ms <> booked_ms AND p + b < 0)
 	)
-	SELECT greatest(least(short_p - void_p, got_p), 0)::bigint, greatest(least(short_b - void_b, got_b), 0)::bigint
+	SELECT CASE WHEN short_p - void_p BETWEEN 0 AND got_p THEN short_p - void_p ELSE 0 END::bigint,
+		CASE WHEN short_b - void_b BETWEEN 0 AND got_b THEN short_b - void_b ELSE 0 END::bigint
 	FROM sums
 $$;
 

@@ -63,7 +63,8 @@ class Amounts(RowsCase):
         self.hold(1000)
         for body, at_ms, fen, more, expected in (
                 ("granted", AFTER, 700, {}, 500),
-                ("granted", AFTER, 30, {}, 30),
+                ("granted", AFTER, 500, {}, 500),
+                ("granted", AFTER, 499, {}, 0),  # so a store's entry is lost
                 ("moved", AFTER, 700, dict(decision=dict(at_ms=AFTER)), 500),
                 ("granted", BEFORE, 700, {}, 0),
                 ("granted", AFTER, 700, dict(lot=NEWER_LOT), 0),
@@ -81,7 +82,7 @@ class Amounts(RowsCase):
     def test_what_a_store_has_returned_since_the_lost_grant_was_not_received(self):
         self.hold(1000)
         self.entry("granted", AFTER, -700)
-        for recalled_ms, fen, expected in ((LOST, 700, 500), (AFTER, 600, 100), (AFTER, 700, 0)):
+        for recalled_ms, fen, expected in ((LOST, 700, 500), (AFTER, 200, 500), (AFTER, 201, 0)):
             with self.case(recalled_ms, fen):
                 self.give_back(fen, recalled_ms)
 
@@ -92,7 +93,7 @@ class Amounts(RowsCase):
     def test_a_return_whose_message_is_packed_counts_by_its_own_time(self):
         self.hold(1000)
         self.entry("granted", AFTER, -700)
-        for at_ms, expected in ((LOST + 5000, 500), (LOST + 90000, 100)):
+        for at_ms, expected in ((LOST + 5000, 500), (LOST + 90000, 0)):
             with self.case(at_ms):
                 self.entry("slices_returned", at_ms, -600, store=A, down_seq=7)
 
@@ -202,9 +203,11 @@ class Amounts(RowsCase):
         self.call("trib.end_recoupment", self.value("SELECT id FROM trib.exception"))
         self.hold(1000)
 
-        self.settle(7)
+        for lacking, expected in ((1, 1), (7, 0)):
+            with self.case(lacking):
+                self.settle(lacking)
 
-        self.assertEqual(self.due(), (1, 0))
+                self.assertEqual(self.due(), (expected, 0))
 
     def test_the_exception_stays_for_the_chains_loss_and_no_later_top_up_pays_for_it(self):
         seq = self.grant_twice(500)
