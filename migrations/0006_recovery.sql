@@ -45,7 +45,7 @@ CREATE TABLE trib.redo (
 	at_ms bigint NOT NULL,
 	account uuid,                  -- null for the receipt of a walk-in sale
 	slices bigint[],               -- of a grant of value or points: {lot, principal, bonus} of each
-	of_store text,                 -- these four of the grant of a receipt
+	of_store integer,              -- these four of the grant of a receipt
 	of_incarnation integer,
 	of_seq bigint,
 	refunded bigint,
@@ -129,8 +129,8 @@ CREATE TYPE trib.back AS (
 	what text, store integer, incarnation integer, seq bigint, head bytea, at_ms bigint, region integer, code text,
 	signed bytea, sign_key bytea, curve_key bytea, down_head bytea, successor_store integer, points bigint,
 	entity text, time_zone text, cutoff_min integer,
-	account uuid, tier text, tier_no bigint, slices bigint[], of_incarnation integer, of_seq bigint,
-	refunded bigint, version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
+	account uuid, tier text, tier_no bigint, slices bigint[], of_store integer, of_incarnation integer,
+	of_seq bigint, refunded bigint, version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
 	years integer, staff jsonb, allows_top_ups boolean, is_refill boolean, queue_limits bigint[]
 );
 

@@ -411,7 +411,6 @@ CREATE OR REPLACE FUNCTION trib.count_again(r trib.redo) RETURNS void LANGUAGE s
 		WHERE r.is_refill IS NOT TRUE -- AV7
 		UNION ALL
 		SELECT 0, 0
-		FROM trib.store s
-		WHERE s.code = r.of_store AND s.store <> r.store
+		WHERE r.of_store <> r.store
 	) AS d(lot, fen)
 $$;

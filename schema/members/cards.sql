@@ -363,8 +363,7 @@ BEGIN
 			AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(m.store, m.incarnation)))
 			AND NOT EXISTS (
 				SELECT FROM trib.redo g
-				WHERE (g.of_store, g.of_incarnation, g.of_seq)
-						= (trib.party_name(m.store), m.incarnation, m.seq)
+				WHERE (g.of_store, g.of_incarnation, g.of_seq) = (m.store, m.incarnation, m.seq)
 					AND g.refunded = coalesce(r.refunded, 0)
 					AND NOT g.is_void
 			)

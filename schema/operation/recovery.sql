@@ -389,8 +389,8 @@ BEGIN
 		WHEN 'grant' THEN
 			INSERT INTO trib.redo
 			VALUES (
-				b.store, b.incarnation, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_incarnation,
-				b.of_seq, b.refunded, b.is_refill
+				b.store, b.incarnation, b.seq, b.at_ms, b.account, b.slices, b.of_store,
+				b.of_incarnation, b.of_seq, b.refunded, b.is_refill
 			);
 		WHEN 'ended' THEN
 			UPDATE trib.incarnation
@@ -578,12 +578,10 @@ BEGIN
 			);
 	END IF;
 	RETURN EXISTS (
-		SELECT FROM trib.store s
-		CROSS JOIN LATERAL trib.entry_at(s.store, r.of_incarnation, r.of_seq) e
-		LEFT JOIN trib.receipt x ON (x.store, x.incarnation, x.seq) = (s.store, r.of_incarnation, r.of_seq)
-		WHERE s.code = r.of_store
-			AND coalesce(x.refunded, 0) = r.refunded
-			AND NOT trib.is_active(coalesce(x.holder, trib.holder_of(s.store, r.of_incarnation)))
+		SELECT FROM trib.entry_at(r.of_store, r.of_incarnation, r.of_seq) e
+		LEFT JOIN trib.receipt x USING (store, incarnation, seq)
+		WHERE coalesce(x.refunded, 0) = r.refunded
+			AND NOT trib.is_active(coalesce(x.holder, trib.holder_of(r.of_store, r.of_incarnation)))
 	)
 		AND NOT EXISTS (
 			SELECT FROM trib.redo o
@@ -613,8 +611,7 @@ BEGIN
 			EXIT WHEN r.slices IS NULL AND NOT with_receipts OR NOT trib.is_ready(r);
 			most := most - 1;
 			RETURN QUERY
-			SELECT d.bytes,
-				(SELECT s.store FROM trib.store s WHERE s.code = r.of_store),
+			SELECT d.bytes, r.of_store,
 				(
 					SELECT min(n.seq)
 					FROM trib.redo n

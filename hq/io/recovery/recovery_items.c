@@ -219,10 +219,10 @@ static void add_receipt(json_t *items, const Trib__V1__DownMessage *m)
 	const Trib__V1__ReceiptGrant *g = m->receipt_grant;
 
 	add(items, "grant", m->node, m->incarnation,
-	    json_pack("{s:I, s:I, s:o, s:s, s:i, s:I, s:I}", "seq", (json_int_t)m->seq, "at_ms",
+	    json_pack("{s:I, s:I, s:o, s:i, s:i, s:I, s:I}", "seq", (json_int_t)m->seq, "at_ms",
 		      (json_int_t)m->wall_ms, "account",
-		      g->facts != NULL ? uuid(g->facts->account) : json_null(), "code",
-		      g->receipt->store, "of_incarnation", (int)g->receipt->incarnation, "of_seq",
+		      g->facts != NULL ? uuid(g->facts->account) : json_null(), "of_store",
+		      g->receipt->node, "of_incarnation", (int)g->receipt->incarnation, "of_seq",
 		      (json_int_t)g->receipt->seq, "refunded", (json_int_t)g->refunded));
 	add_facts(items, m, g->facts);
 }

@@ -127,7 +127,8 @@ static int give(struct giving *x, const struct account_view *view)
 	}
 	if (r == 0) {
 		name.store = x->receipt.store;
-		name.has_incarnation = name.has_seq = 1;
+		name.has_node = name.has_incarnation = name.has_seq = 1;
+		name.node = w.receipt_node;
 		name.incarnation = x->receipt.incarnation;
 		name.seq = x->receipt.seq;
 		if (!pg_null(x->row, 0, RECEIPT_ORDER_NO))

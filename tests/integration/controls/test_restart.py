@@ -500,6 +500,9 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         wait_until(lambda: chain.health(lost)["rules_version"] == version)
         self.lost_cards = [self.card(lost, 100) for _ in range(3)]  # its journal is longer than the new host's will be
         self.order(lost, "sales", card_no=self.lost_cards[0], lines=[{"sku": "tea", "qty": 1000, "amount": 60}])
+        if not has_same_number:  # the grant of this receipt names the code that the new host will have
+            self.insist(neighbour, "refunds", of={"txn": self.sell(lost, self.lost_cards[2], 40)["txn"]}, amount=30)
+            self.wait_for(neighbour)
         self.wait_for(lost)
         chain.kill(chain.replace("0202"))
         chain.kill(chain.store("0202"))
@@ -533,7 +536,7 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
 
         self.spend(self.chain.store("0201"), self.lost_cards[1], 100)
         self.prove("books_restored", "code_taken")
-        self.assertEqual([self.of_card(card) for card in self.lost_cards], [70, 0, 100])
+        self.assertEqual([self.of_card(card) for card in self.lost_cards], [70, 0, 90])
 
     def test_its_hosts_do_not_disturb_a_new_host_with_the_same_number(self):
         """Each lost host is reported once."""
