@@ -96,9 +96,11 @@ BEGIN
 			ELSIF l.subscription IS NOT NULL THEN
 				PERFORM crm.note_renewal_callback(l.gateway, '', l.number, l.amount, at)
 				WHERE NOT EXISTS (SELECT FROM crm.payment WHERE number = l.number);
-				IF FOUND AND l.order_no IS NOT NULL THEN -- it has a digit after a refund (RN2)
-					UPDATE crm.payment SET order_no = l.order_no WHERE number = l.number;
-				END IF;
+				n_missing := n_missing + FOUND::integer;
+				-- It has a digit after a refund (RN2), which a callback that came first could not know.
+				UPDATE crm.payment SET order_no = l.order_no
+				WHERE number = l.number AND state = 'created' AND order_no <> l.order_no;
+				CONTINUE;
 			ELSIF l.cause IS NULL THEN
 				-- An erasure has deleted the member's finished payments (CR6).
 				CONTINUE WHEN EXISTS (

@@ -521,7 +521,10 @@ $$;
 -- `room` says how many each peer can take, and whether they may be for renewals: {"online": [8, true]}.
 -- A renewal's first request is held back if it may no longer leave. It may have left before, so a query or a
 -- cancellation of the order takes its place. `busy` has the numbers whose calls are under way.
-CREATE OR REPLACE FUNCTION crm.due_calls(at timestamptz, room jsonb, busy jsonb, noted_bytes bigint)
+-- Renewals wait until the database has had `needed_bytes` of the file payments, which has their order numbers.
+CREATE OR REPLACE FUNCTION crm.due_calls(
+	at timestamptz, room jsonb, busy jsonb, noted_bytes bigint, needed_bytes bigint
+)
 RETURNS SETOF jsonb
 LANGUAGE plpgsql SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_variable
@@ -531,7 +534,8 @@ DECLARE
 	n integer;
 	p crm.payment;
 	s crm.subscription;
-	may_renew boolean := crm.renewal_obstacle(at, noted_bytes) IS NULL;
+	may_renew boolean := crm.renewal_obstacle(at, noted_bytes) IS NULL
+		AND (SELECT bytes FROM crm.payment_file) >= needed_bytes;
 BEGIN
 	FOR its_peer, most IN SELECT key, value->>0 FROM jsonb_each(room) LOOP
 		RETURN QUERY

@@ -21,7 +21,7 @@ static struct {
 	struct crmd *d;
 	int fd;
 	int64_t bytes;
-	int64_t refund_bytes; /* no line of a refund ends behind these */
+	int64_t needed_bytes; /* no needed line ends behind these */
 	bool is_torn; /* the file may end inside a line */
 	bool is_copying;
 } records; /* a process has one trib-crm */
@@ -40,7 +40,7 @@ int payment_records_open(struct crmd *d)
 		return ERR_IO;
 	}
 	records.is_torn = last != '\n';
-	records.refund_bytes = records.bytes;
+	records.needed_bytes = records.bytes;
 	return 0;
 }
 
@@ -63,17 +63,17 @@ int payment_records_note(json_t *columns)
 	return is_written ? 0 : ERR_IO;
 }
 
-int payment_records_note_refund(json_t *row)
+int payment_records_note_needed(json_t *columns)
 {
-	int r = payment_records_note(json_pack("{s:O}", "refund", row));
+	int r = payment_records_note(columns);
 
-	records.refund_bytes = records.bytes;
+	records.needed_bytes = records.bytes;
 	return r;
 }
 
-int64_t payment_records_refund_bytes(void)
+int64_t payment_records_needed_bytes(void)
 {
-	return records.refund_bytes;
+	return records.needed_bytes;
 }
 
 /* Write a hash of the bytes before a position; "" if the file is shorter. It shows whether the database's position is

@@ -18,11 +18,12 @@ int MUST_CHECK payment_records_open(struct crmd *d);
  * crm.refund_line(). ERR_IO, which is logged. */
 int MUST_CHECK payment_records_note(json_t *columns);
 
-/* The same for the row of crm.refund that finance has ended, which it borrows. */
-int MUST_CHECK payment_records_note_refund(json_t *row);
+/* The same for a line without which a restored database would take a wrong step: a refund that finance has ended, or a
+ * renewal whose order has another number than a callback would assume (RN2). */
+int MUST_CHECK payment_records_note_needed(json_t *columns);
 
-/* How much of the file the database must have had, so that it knows all those refunds. */
-int64_t payment_records_refund_bytes(void);
+/* How much of the file the database must have had, so that it knows all needed lines. */
+int64_t payment_records_needed_bytes(void);
 
 /* Begin to pass the lines that the database has not had to it, unless that is under way. The next call repeats a copy
  * that has failed. */

@@ -416,6 +416,17 @@ static void on_quote(void *ctx, const struct http_result *r)
 	json_decref(answer);
 }
 
+static int note_renewal(const struct job *j)
+{
+	json_t *line = json_pack("{s:s, s:s, s:s, s:I, s:s}", "number", text_of(j, "number"),
+				 "subscription", text_of(j, "subscription"), "gateway",
+				 text_of(j, "gateway"), "amount", number_of(j, "amount"),
+				 "order_no", order_no_of(j));
+
+	return strlen(order_no_of(j)) > RENEWAL_STEM_BYTES ? payment_records_note_needed(line) :
+							     payment_records_note(line);
+}
+
 /* Write the line that must precede a step (CR25), once. Returns false if that has failed. After a restore, ONLINE may
  * accept a top-up that it had refused. So that refund's line is like one by support, which takes the value back. */
 static bool note_step(const struct job *j)
@@ -429,11 +440,7 @@ static bool note_step(const struct job *j)
 			       "{s:s, s:s, s:s, s:i}", "number", text_of(j, "number"),
 			       "refunded_by", "trib-crm", "cause", "merchant", "refunds", 1)) == 0;
 	if (is_step(j, "credit") && optional_of(j, "subscription") != NULL && is_by_gateway(j))
-		return payment_records_note(json_pack(
-			       "{s:s, s:s, s:s, s:I, s:s}", "number", text_of(j, "number"),
-			       "subscription", text_of(j, "subscription"), "gateway",
-			       text_of(j, "gateway"), "amount", number_of(j, "amount"), "order_no",
-			       order_no_of(j))) == 0;
+		return note_renewal(j) == 0;
 	return true;
 }
 
@@ -558,7 +565,7 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 static void read_due(struct crmd *d, const char *now)
 {
 	json_t *room = json_object(), *busy = json_array();
-	char noted[24], *texts[2];
+	char noted[24], needed[24], *texts[2];
 
 	for (struct peer *p = peers; p < peers + PEERS; p++) {
 		int n_free = JOBS_PER_PEER;
@@ -572,10 +579,12 @@ static void read_due(struct crmd *d, const char *now)
 					  json_pack("[i, b]", n_free, is_within_pace(d, p)));
 	}
 	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
+	snprintf(needed, sizeof(needed), "%lld", (long long)payment_records_needed_bytes());
 	texts[0] = provider_dump(room);
 	texts[1] = provider_dump(busy);
-	db_query_prepared(d->db, "SELECT crm.due_calls($1, $2, $3, $4)", 4,
-			  (const char *const[]){ now, texts[0], texts[1], noted }, on_due, d);
+	db_query_prepared(d->db, "SELECT crm.due_calls($1, $2, $3, $4, $5)", 5,
+			  (const char *const[]){ now, texts[0], texts[1], noted, needed }, on_due,
+			  d);
 	free(texts[0]);
 	free(texts[1]);
 }

@@ -147,7 +147,7 @@ static void on_checked(void *ctx, const char *obstacle)
 static void note_end(struct job *j)
 {
 	(void)json_object_del(j->row, "note");
-	if (payment_records_note_refund(j->row) == 0)
+	if (payment_records_note_needed(json_pack("{s:O}", "refund", j->row)) == 0)
 		end_step(j, GATEWAY_DONE, "");
 	else
 		end_step(j, GATEWAY_FAILED, "not_noted");
@@ -207,7 +207,7 @@ static void read_due(struct crmd *d)
 	busy = provider_dump(ids);
 	snprintf(room, sizeof(room), "{\"wechat\": %d, \"alipay\": %d}", room_of("wechat"),
 		 room_of("alipay"));
-	snprintf(noted, sizeof(noted), "%lld", (long long)payment_records_refund_bytes());
+	snprintf(noted, sizeof(noted), "%lld", (long long)payment_records_needed_bytes());
 	db_query_prepared(d->db, "SELECT crm.due_refunds($1, $2, $3, $4)", 4,
 			  (const char *const[]){ crm_now(now), room, busy, noted }, on_due, d);
 	free(busy);

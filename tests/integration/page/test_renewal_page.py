@@ -146,7 +146,7 @@ class BadInput(RenewalCase):
                   file=callback.stdin, flush=True)
             callback.stdout.readline()
             due = pool.submit(self.chain.sql, f"SELECT c->>'step' FROM crm.due_calls({later},"
-                                              """ '{"wechat": [99, true]}', '{}', 0) c WHERE c->>'number' = 'R1'""")
+                                              """ '{"wechat": [99, true]}', '{}', 0, 0) c WHERE c->>'number' = 'R1'""")
             wait_until(lambda: self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE datname = current_database()"
                                               " AND wait_event_type = 'Lock' AND query LIKE '%R1%'"))
             callback.communicate("COMMIT;")

@@ -63,7 +63,9 @@ class Renewals(RowsCase):
             with self.case(is_restored):
                 self.rows("UPDATE trib.chain SET is_restored = {}", is_restored)
 
-                self.assertEqual(len(self.call_rows("crm.due_calls", self.now, {"wechat": [8, True]}, "[]", 0)), n_due)
+                calls = self.call_rows("crm.due_calls", self.now, {"wechat": [8, True]}, "[]", 0, 0)
+
+                self.assertEqual(len(calls), n_due)
                 self.assertEqual(len(self.call_rows("crm.due_subscriptions", self.now, 0)), n_due)
 
     def test_a_plan_by_months_with_a_price_is_offered_for_45_days(self):
@@ -225,6 +227,18 @@ class Renewals(RowsCase):
         self.call("crm.copy_payments", "", json.dumps([line]), 70, "next", NOON)
 
         self.assert_row("crm.payment", order_no=ORDER + "1", step="query")
+
+    def test_a_charge_that_a_callback_has_restored_waits_for_the_file_and_gets_its_order(self):
+        def due():
+            calls = self.call_rows("crm.due_calls", self.now, {"wechat": [8, True]}, "[]", 0, 70)
+            return [call["order_no"] for call, in calls if "number" in call]
+        line = dict(number=ORDER + "1", order_no=ORDER + "1", subscription=ID, gateway="wechat", amount=2500)
+        self.call("crm.note_renewal_callback", "wechat", "", ORDER + "1", 2500, self.now)
+        self.assertEqual(due(), [])
+
+        self.call("crm.copy_payments", "", json.dumps([line]), 70, "next", self.now)
+
+        self.assertEqual(due(), [ORDER + "1"])
 
     def test_the_hand_over_of_an_earlier_subscription_counts_as_paid_for_three_days(self):
         self.offer()
