@@ -22,7 +22,8 @@ static void on_resumed(struct call *c, const PGresult *rows)
 
 void call_resume_books(struct call *c)
 {
-	if (c->h->recovery->state == RECOVERY_VERIFIED) {
+	if (c->h->recovery->state == RECOVERY_VERIFIED &&
+	    !(call_bool(c, "give_up") && recovery_may_lack_grants(c->h->recovery))) {
 		api_refuse(c->req, HQ_ERROR_NOTHING_AWAITED);
 		return;
 	}

@@ -209,6 +209,7 @@ enum wants_location {
 	WANTS_AT_STORE,
 	WANTS_TRANSFERRED, /* HQ keeps the receipt of a transferred membership */
 	WANTS_RESERVED, /* HQ has it, but only the store that issued it may refund it */
+	WANTS_IN_DOUBT, /* HQ has it by the books, but a restore may have lost its grant (MD25) */
 	WANTS_NOWHERE, /* no such store or receipt */
 };
 struct wants_located {

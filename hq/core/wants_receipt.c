@@ -73,6 +73,8 @@ void wants_receipt_on_located(struct wants *t, uint32_t i, const struct wants_lo
 		wants_verdict(t, i, WANTS_UNKNOWN, out);
 	else if (at->location == WANTS_RESERVED)
 		wants_verdict(t, i, WANTS_HELD, out);
+	else if (at->location == WANTS_IN_DOUBT)
+		wants_verdict(t, i, WANTS_BUSY, out);
 	else if (at->stream == w->asked.stream) /* the store has it already */
 		wants_verdict(t, i, WANTS_ANSWERED, out);
 	else if (t->now_ms < w->deadline_ms &&

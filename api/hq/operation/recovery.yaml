@@ -19,7 +19,9 @@ paths:
               required: [reason]
               properties:
                 reason: {$ref: '#/components/schemas/Reason'}
-                give_up: {type: boolean, description: Also stop waiting for entries that only they have.}
+                give_up:
+                  type: boolean
+                  description: Also stop waiting for entries that only they have, and let HQ pay out again.
               additionalProperties: false
       responses:
         '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Resumed'}}}}

@@ -171,7 +171,7 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 		return;
 	/* A decision that is not booked again yet may be this cancellation. An offline region may have its note. */
 	out->is_recovering = pg_bool(rows, 0, PACKAGE_IS_RECOVERING) ||
-			     recovery_is_restored(x->h->recovery);
+			     recovery_may_lack_grants(x->h->recovery);
 	if (out->is_recovering) {
 		b->err = ERR_AGAIN;
 		return;

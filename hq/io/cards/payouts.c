@@ -418,8 +418,8 @@ static enum payout_verdict judge(struct paying *x, const PGresult *rows)
 	if (is_closing(x) && x->r.proposal != NULL &&
 	    memcmp(x->r.account, x->result.account, ACCOUNT_ID_BYTES) != 0)
 		return PAYOUT_AMOUNT_DIFFERS;
-	/* An offline region may have the note of this very payout. */
-	if (pg_bool(rows, 0, HOLDINGS_IS_RECOVERING) || recovery_is_restored(x->h->recovery))
+	/* An offline region may have the note of this very payout, or a grant of its value (MD25). */
+	if (pg_bool(rows, 0, HOLDINGS_IS_RECOVERING) || recovery_may_lack_grants(x->h->recovery))
 		return PAYOUT_RECOVERING;
 	if (x->r.lot == 0 && pg_bool(rows, 0, HOLDINGS_IS_IN_OLD_SYSTEM))
 		return PAYOUT_IN_OLD_SYSTEM;

@@ -132,6 +132,18 @@ class RestoreCase(IncarnationsCase, Examining):
         found = http(f"{hq['url']}/v1/doctor", "GET", hq["token"])[2]["findings"]
         return sorted(f["region"] for f in found if f["code"] == "region_awaited")
 
+    def resume_without_region_2(self, dump):
+        self.chain.wait_in_books()
+        self.chain.cut(self.chain.relay(2), "reset")
+        self.chain.restore(dump)
+        wait_until(lambda: self.awaited_regions() == [2])
+        self.chain.tribctl("books", "resume", *REASON)
+        wait_until(lambda: self.chain.state_of_books()[0] in ("verified", "going_on"))
+
+    def heal_region_2(self, epoch=2):
+        self.chain.heal(self.chain.relay(2))
+        self.chain.wait_books(epoch=epoch)
+
     def refused(self, said, *args):
         status, text = self.chain.tribctl_status(*args, *REASON)
         self.assertNotEqual(status, 0, text)

@@ -9,7 +9,6 @@ import pytest
 
 from cards_case import Cards
 from harness import wait_until
-from incarnations_case import REASON
 from restore_case import RestoreCase
 from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, RowsCase
 from tier_rules import publish
@@ -243,18 +242,6 @@ class AfterBooksResume(Cards, RestoreCase):
                                           f" WHERE node = 0 AND {self.chain.is_card(card)}") == [["1000"]])
         return card
 
-    def restore_without_region_2(self, dump):
-        self.chain.wait_in_books()
-        self.chain.cut(self.chain.relay(2), "reset")
-        self.chain.restore(dump)
-        wait_until(lambda: self.awaited_regions() == [2])
-        self.chain.tribctl("books", "resume", *REASON)
-        wait_until(lambda: self.chain.state_of_books()[0] in ("verified", "going_on"))
-
-    def heal_region_2(self, epoch=2):
-        self.chain.heal(self.chain.relay(2))
-        self.chain.wait_books(epoch=epoch)
-
     def wait_losses(self, *expected):
         try:
             wait_until(lambda: sorted(self.chain.sql(LOSSES)) == list(expected))
@@ -268,7 +255,7 @@ class AfterBooksResume(Cards, RestoreCase):
         dump = self.night()
         for card in cards:
             self.spend(self.c, card, 600)
-        self.restore_without_region_2(dump)
+        self.resume_without_region_2(dump)
         for card in cards:
             self.spend(self.b, card, 1000)
         self.sell(self.a, emptied, 9800)
@@ -290,7 +277,7 @@ class AfterBooksResume(Cards, RestoreCase):
         card = self.pooled(11000)
         dump = self.night()
         self.spend(self.c, card, 600)
-        self.restore_without_region_2(dump)
+        self.resume_without_region_2(dump)
         self.spend(self.b, card, 1000)
         self.cut(self.a)
 
@@ -301,7 +288,7 @@ class AfterBooksResume(Cards, RestoreCase):
         self.chain.restart(self.chain.hq())
         self.chain.heal(self.a)
         self.wait_losses(["closed", "600", "600"])
-        self.restore_without_region_2(dump)
+        self.resume_without_region_2(dump)
         self.heal_region_2(epoch=3)
 
         self.prove("books_restored", "audit_log_cut")
@@ -315,7 +302,7 @@ class AfterBooksResume(Cards, RestoreCase):
         self.top_up(self.a, card, 79900, package="massage")
         dump = self.night()
         self.insist(self.c, "sales", card_no=card, package="massage", uses=1)
-        self.restore_without_region_2(dump)
+        self.resume_without_region_2(dump)
         self.insist(self.b, "sales", card_no=card, package="massage", uses=1)
 
         self.heal_region_2()

@@ -1,0 +1,71 @@
+"""While HQ continues without a region, it refunds no receipt and pays out no balance that the region may have (MD25).
+
+Each test restores a real chain from a dump, after store c in region 2 has refunded a sale of store a.
+"""
+
+import pytest
+
+from cards_case import Cards
+from harness import wait_until
+from incarnations_case import REASON
+from restore_case import RestoreCase
+
+
+class AfterBooksResume(Cards, RestoreCase):
+    def refund_anywhere(self, host, sale):
+        return self.insist(host, "refunds", of={"txn": sale["txn"]})
+
+    @pytest.mark.slow
+    def test_a_receipt_that_was_handed_over_is_not_granted_again(self):
+        card = self.card(self.a, 1000)
+        refunded, other = self.sell(self.a, card, 300), self.sell(self.a, card, 200)
+        dump = self.night()
+        self.refund_anywhere(self.c, refunded)
+        self.resume_without_region_2(dump)
+
+        self.refund_anywhere(self.b, other)
+        for host in (self.a, self.b):
+            self.refund(host, refunded, "insufficient_here")
+
+        self.heal_region_2()
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.recoupment"))  # both refunds have fetched points
+        self.prove("books_restored")
+        self.refund(self.b, refunded, "refund_exceeds_sale")
+        self.assertEqual(self.of_card(card), 1000)
+
+    def lose_refund_without_a_trace(self):
+        """HQ has a's receipt, because a is closed. So region 1 knows nothing of the lost time."""
+        card = self.card(self.a, 1000)
+        sale = self.sell(self.a, card, 300)
+        self.chain.tribctl("store", "close", "0101", "--yes", "--release", "--home", "0102", *REASON)
+        wait_until(lambda: self.chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
+        self.chain.forget(self.a)
+        self.chain.wait_at_rest()
+        dump = self.night()
+        self.refund_anywhere(self.c, sale)
+        self.resume_without_region_2(dump)
+        self.assertEqual(self.chain.state_of_books(), ("verified", 1))
+        return card, sale
+
+    @pytest.mark.extended
+    def test_nor_is_a_former_hosts_receipt_and_hq_pays_nothing_out_also_after_its_restart(self):
+        card, sale = self.lose_refund_without_a_trace()
+        self.chain.restart(self.chain.hq())
+        self.spend(self.b, self.card(self.b, 100), 100)
+
+        self.refund(self.b, sale, "insufficient_here")
+        self.at_hq("GET", f"transactions/{sale['txn']}/refund", expect="books_unverified")
+        self.hq(f"accounts/{self.account(card)}/close", "books_unverified", cause="customer", expected_amount=700,
+                to="cash")
+
+        self.heal_region_2()
+        self.prove("books_restored")
+        self.assertEqual(self.of_card(card), 1000)
+
+    @pytest.mark.extended
+    def test_an_operator_can_give_the_region_up(self):
+        _, sale = self.lose_refund_without_a_trace()
+
+        self.chain.tribctl("books", "resume", "--give-up", *REASON)
+
+        self.refund_anywhere(self.b, sale)
