@@ -197,13 +197,14 @@ static int enroll(const struct local_service *s, const struct local_service *abo
 	return r;
 }
 
-/* After a restart, HQ decides nothing until its relays have confirmed the books. */
-static bool are_books_verified(const void *needs_relay)
+/* After a restart, HQ decides nothing until its relays have confirmed the books, or an operator has resumed them. */
+static bool can_hq_decide(const void *needs_relay)
 {
 	json_t *health = services_poll(&local_hq, "/v1/health");
 	bool is_up = (needs_relay == NULL ||
 		      json_integer_value(json_object_get(health, "regions_up")) > 0) &&
-		     strcmp(json_text(health, "books"), "verified") == 0;
+		     (strcmp(json_text(health, "books"), "verified") == 0 ||
+		      strcmp(json_text(health, "books"), "going_on") == 0);
 
 	json_decref(health);
 	return is_up;
@@ -243,7 +244,7 @@ static int enroll_relay(const struct plan *p)
 	if (region == 0 ||
 	    services_configure(s, WORDS("advertise", plan_address(p), "hq", LOOPBACK ":" HQ_PORT)) <
 		    0 ||
-	    machine_wait(local_hq.unit, are_books_verified, NULL) < 0)
+	    machine_wait(local_hq.unit, can_hq_decide, NULL) < 0)
 		return ERR_IO;
 	r = issue_code(s, path,
 		       json_pack("{s:s*, s:s}", "name", p->is_live ? NULL : T("Region 1", "区域 1"),
@@ -261,7 +262,7 @@ static int add_relay(const struct plan *p)
 		r = enroll_relay(p);
 	if (r == 0)
 		r = services_start(s);
-	return r < 0 ? r : machine_wait(s->unit, are_books_verified, s);
+	return r < 0 ? r : machine_wait(s->unit, can_hq_decide, s);
 }
 
 /* A live chain's new store belongs to the entity of the others, if they have only one. Returns ret, or NULL. */
