@@ -3,6 +3,7 @@
 Each class boots one machine. test_backup.py restores a chain from such a copy."""
 
 import json
+import uuid
 
 import pytest
 
@@ -11,6 +12,8 @@ from harness import wait_until
 from installed_chain import WHY, Counter
 
 STATE = "/etc/tributary /var/lib/postgresql /var/lib/trib-{hq,relay,store}"
+PAYMENT = json.dumps({"number": "OL1", "gateway": "wechat", "account": str(uuid.UUID(int=1)), "amount": 700,
+                      "created_at": "2027-01-01T00:00:00Z"})
 
 # Put in front of a program, this holds one of its commands back until the test removes /run/hold.
 HOLD = r"""#!/bin/bash
@@ -139,6 +142,34 @@ class Older(CopyCase):
         self.expect(1, "has its host already", f"tribctl store enroll 0201 --region 1 {WHY}")
         self.assertEqual([u["state"] for u in self.tribctl("user list") if u["name"] == "wang"], ["disabled"])
         self.assertEqual(self.counter.health()["incarnation"], 3)
+
+
+@pytest.mark.extended
+class EnrolledSince(CopyCase):
+    def test_a_relay_and_trib_crm_that_are_newer_than_the_backup_come_back_with_their_records(self):
+        self.there("echo 'dual_approval = no' >>/etc/tributary/hq.conf && systemctl restart trib-hq")
+        self.wait_verified()
+        self.there("trib-backup save")
+        older = json.loads(self.there(f"{RESTIC} snapshots --tag files --json"))[-1]["id"][:8]
+        issued = self.tribctl(f"region replace 1 {WHY}")
+        self.there("systemctl stop trib-relay && rm -r /var/lib/trib-relay/* && "
+                   f"trib-relay enroll {issued['token']} --config /etc/tributary/relay.conf && "
+                   "systemctl start trib-relay")
+        self.json("trib-hq setup --crm -o json")
+        enrol_offline_store(self)
+        self.there(f"systemctl stop trib-{{crm,online}} && echo '{PAYMENT}' >>/var/lib/trib-crm/payments && "
+                   "trib-backup tend && systemctl -q disable trib-{crm,online}")
+        relay = self.there("sha256sum /var/lib/trib-relay/certificate.bin")
+
+        printed = self.lose_and_restore(f"--backup {older} --no-wait")
+        self.json("trib-hq setup --crm -o json")
+
+        self.assertIn("run: trib-hq setup --crm", printed)
+        self.assertEqual(self.there("sha256sum /var/lib/trib-relay/certificate.bin"), relay)
+        self.expect(1, "has its host already", f"tribctl store enroll 0201 --region 1 {WHY}")
+        self.top_up()
+        self.wait_finding("crm_online_ok")
+        wait_until(lambda: self.sql("SELECT amount FROM crm.payment") == "700")
 
 
 @pytest.mark.extended

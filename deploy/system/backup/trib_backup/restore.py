@@ -33,6 +33,7 @@ DATABASE_DIR = Path("/var/lib/postgresql")
 APT_REPOSITORY = Path("/var/lib/trib-repository")
 RESERVE_BYTES = 400 << 20
 TOKEN_FILE = "restore.token"
+LANE_FILE = "online.token"  # of trib-crm
 REASON = {"reason": "trib-backup restore"}
 OLD_S = 2 * 86400
 QUIET_S = 15  # a host that is online connects within that time
@@ -139,8 +140,8 @@ def check_version(manifest):
                          f"请安装 {manifest['version']} 或更新的版本"))
 
 
-def check_packages(manifest):
-    missing = sorted({f"tributary-{s['kind']}" for s in manifest["services"] if not shutil.which(f"trib-{s['kind']}")})
+def check_packages(saved_services):
+    missing = sorted({f"tributary-{s['kind']}" for s in saved_services if not shutil.which(f"trib-{s['kind']}")})
     if missing:
         raise Failure(tr("packages are missing; run: apt install ", "缺少软件包，请执行：apt install ") + " ".join(missing))
 
@@ -261,35 +262,57 @@ def read_staged(path):
     return path.read_bytes() if path.is_file() and not path.is_symlink() else None
 
 
-def take_records(repository, snapshot):
-    """Replace the files that no restore may undo by those of this snapshot. Returns its manifest, and the certificates
-    of the nodes that ran on its machine. Raises Failure, and changes nothing, if its approvals are damaged."""
-    manifest = repository.manifest(snapshot)
-    stage_files(repository, snapshot["id"], *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin")))
-    certificates = [saved.hex() for saved in map(read_staged, STAGE.rglob("certificate.bin")) if saved]
-    folders = [(s, STAGE / manifest["paths"].get(str(s.data_dir), str(s.data_dir)).lstrip("/"))
-               for s in services.find_all() if s.data_dir.is_dir()]
-    files = [(s, name, saved.decode("utf-8", "replace")) for s, folder in folders for name in copies.URGENT
-             if (saved := read_staged(folder / name)) is not None]
+def staged(manifest, path):
+    return STAGE / manifest["paths"].get(str(path), str(path)).lstrip("/")
+
+
+def put_back_staged(manifest, paths):
+    for s in (s for s in manifest["services"] if s["data_dir"] in paths):
+        run("systemd-sysusers", "--inline", f'u {s["user"]} - "Tributary" {s["data_dir"]}')
+    translate_owners(STAGE, manifest)
+    for path in paths:
+        put_back(staged(manifest, path), Path(path))
     shutil.rmtree(STAGE)
+
+
+def find_enrolled_since(manifest):
+    """The paths of each relay and trib-crm that the staged snapshot has with another identity than this machine."""
+    paths = []
+    for s in (s for s in manifest["services"] if s["kind"] in ("relay", "crm")):
+        identity = services.KINDS[s["kind"]][1]
+        if read_staged(staged(manifest, s["data_dir"]) / identity) != read_staged(Path(s["data_dir"], identity)):
+            paths += [path for path in manifest["paths"]
+                      if path in (s["data_dir"], s["config"]) or Path(path).name.startswith(f"{s['unit']}.")]
+    return paths
+
+
+def stage_records(repository, snapshot):
+    """Read what no restore may undo. Returns the snapshot's manifest, the certificates of the nodes that ran on its
+    machine, (service, name, text) of its URGENT files, and find_enrolled_since(), whose paths are then staged."""
+    manifest = repository.manifest(snapshot)
+    stage_files(repository, snapshot["id"],
+                *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin", "hq.token")))
+    certificates = [saved.hex() for saved in map(read_staged, STAGE.rglob("certificate.bin")) if saved]
+    files = [(s, name, saved.decode("utf-8", "replace")) for s in services.find_all() if s.data_dir.is_dir()
+             for name in copies.URGENT if (saved := read_staged(staged(manifest, s.data_dir) / name)) is not None]
     try:
         for text in (text for _, name, text in files if name == "approvals"):
             dict(json.loads(text))
     except (TypeError, ValueError):
         raise Failure(tr("the file approvals is damaged", "approvals 文件已损坏")) from None
-    if any(s.kind == "relay" and s.is_enrolled() and s.certificate() not in certificates for s, _ in folders):
-        say("warning: this machine's relay was enrolled again since, so HQ knows only the nodes of the older state",
-            "注意：本机的中继此后重新入网过，因此总部只认得较早状态中的节点")
-        files = [(s, name, text) for s, name, text in files if name not in ("certificates", "stolen-relays")]
-    for service, name, text in files:
-        service.write(name, text)
-    return manifest, certificates
+    paths = find_enrolled_since(manifest)
+    if paths:
+        stage_files(repository, snapshot["id"], *(f"--include={manifest['paths'][path]}" for path in paths))
+        # That spool begins where newer books end, and that lane may be of a host that this machine lacks.
+        run("find", STAGE, "(", "-name", recent.SPOOL_COPY, "-o", "-name", LANE_FILE, ")", "-delete")
+        files += [(s, LANE_FILE, s.read(LANE_FILE)) for s in services.find_all() if (s.data_dir / LANE_FILE).exists()]
+    return manifest, certificates, files, paths
 
 
 def take_newest_records(target, position):
-    """take_records() of the newest backup or copy that can be read, and is newer than this position_of(). Returns
-    (None, []) if there is none."""
-    found, failures = (None, []), []
+    """Put back what stage_records() reads of the newest backup or copy that can be read, and is newer than this
+    position_of(). Returns its manifest and its certificates, or (None, []) if there is none."""
+    found, failures = None, []
     try:
         snapshots = target.snapshots()
     except Failure as error:
@@ -299,14 +322,22 @@ def take_newest_records(target, position):
         if position_of(snapshot) <= tuple(position):
             break
         try:
-            found = take_records(target if snapshot in backups else target.copies(), snapshot)
+            found = stage_records(target if snapshot in backups else target.copies(), snapshot)
             break
         except Failure as error:
             failures.append(error)
     if failures:
         say(f"warning: going on without the newest users, opt-outs and certificates: {failures[0]}",
             f"注意：最新的用户、退订记录和证书无法读取，将继续：{failures[0]}")
-    return found
+    if found is None:
+        shutil.rmtree(STAGE, ignore_errors=True)
+        return None, []
+    manifest, certificates, files, paths = found
+    check_packages([s for s in manifest["services"] if s["data_dir"] in paths])
+    put_back_staged(manifest, paths)
+    for service, name, text in files:
+        service.write(name, text)
+    return manifest, certificates
 
 
 def read_fields(message):
@@ -364,15 +395,10 @@ def restore_files(target, record):
     for unit in {s.unit for s in services.find_all()} | {f"trib-{s['kind']}" for s in manifest["services"]}:
         with contextlib.suppress(Failure):  # such as a store's enrolment page. A file may have no unit
             systemctl("disable", "--now", unit)
-    for s in manifest["services"]:
-        run("systemd-sysusers", "--inline", f'u {s["user"]} - "Tributary" {s["data_dir"]}')
     stage_backup(target, record)
-    translate_owners(STAGE, manifest)
     recent.MEMBERS.unlink(missing_ok=True)
-    for path, saved_as in manifest["paths"].items():
-        if path != str(recent.MEMBERS) or (STAGE / saved_as.lstrip("/")).exists():
-            put_back(STAGE / saved_as.lstrip("/"), Path(path))
-    shutil.rmtree(STAGE)
+    put_back_staged(manifest, [path for path in manifest["paths"]
+                               if path != str(recent.MEMBERS) or staged(manifest, path).exists()])
     sign_packages()
     recent.restore_spools()
     save.keep_newest(target, manifest["books"])
@@ -570,7 +596,7 @@ def is_up_to_date(hq, store, code):
 
 def pair_crm(crm, online):
     code = online.call("/v1/lanes/pair", {"lane": 2, "for": "online"})["code"]
-    crm.write("online.token", online.call("/v1/pair", {"code": code})["token"])
+    crm.write(LANE_FILE, online.call("/v1/pair", {"code": code})["token"])
 
 
 def restore_store(hq, token, store, record):
@@ -590,15 +616,15 @@ def restore_store(hq, token, store, record):
 
 
 def wait_for_crm(crm, record):
-    """With the users of a newer snapshot, HQ refuses a token that was revoked or replaced since the backup."""
+    """With the users of a newer snapshot, HQ refuses a token that was revoked since the backup."""
     try:
         wait_for(crm.unit, lambda: is_ready(crm))
     except Failure:
         if not record["has_newer_records"]:
             raise
-        say(f"warning: {crm.unit} is not ready. If it was revoked or enrolled again since the backup, enrol it again; "
+        say(f"warning: {crm.unit} is not ready. If it was revoked since the backup, enrol it again; "
             f"see journalctl -u {crm.unit}",
-            f"注意：{crm.unit} 未能就绪。如果它在备份之后被吊销或重新入网过，请让它重新入网；请查看 journalctl -u {crm.unit}")
+            f"注意：{crm.unit} 未能就绪。如果它在备份之后被吊销过，请让它重新入网；请查看 journalctl -u {crm.unit}")
 
 
 def start_others(record):
@@ -607,11 +633,12 @@ def start_others(record):
     for crm in services.find_all():
         if crm.kind == "crm" and crm.is_enrolled():
             start(crm.unit)
-            if all(record["hosts"].values()) and not record["newer"]:
+            is_in_backup = any(s["unit"] == crm.unit for s in record["manifest"]["services"])
+            if is_in_backup and all(record["hosts"].values()) and not record["newer"]:
                 wait_for_crm(crm, record)
             else:  # an unfinished restore would prevent all backups
-                say(f"warning: {crm.unit} may be newer than these books; see journalctl -u {crm.unit}",
-                    f"注意：{crm.unit} 可能是在这份账目之后才启用的，请查看 journalctl -u {crm.unit}")
+                say(f"warning: {crm.unit} may be newer than these books. Afterwards, run: trib-hq setup --crm",
+                    f"注意：{crm.unit} 可能是在这份账目之后才启用的。恢复完成后请执行：trib-hq setup --crm")
     for unit in record["manifest"]["units"]:
         try:
             if unit == "caddy.service":
@@ -648,7 +675,7 @@ def begin(target, args, is_again):
     snapshots = target.snapshots()
     backup, is_copy, manifest = choose_backup(target, snapshots, args.backup)
     check_version(manifest)
-    check_packages(manifest)
+    check_packages(manifest["services"])
     if not is_again:
         check_no_books(args.cluster)
         check_no_services()

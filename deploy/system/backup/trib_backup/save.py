@@ -128,7 +128,8 @@ def save_files(target, saved_books, number, *more_tags, timeout=None):
         "version": version(), "at": datetime.datetime.now().astimezone().isoformat(), "books": saved_books,
         "endpoint": services.chain_endpoint(), "paths": paths, "units": enabled_units(),
         "is_in_own_cluster": books.is_in_own_cluster(services.find_hq()),
-        "services": [{"kind": s.kind, "user": s.user, "data_dir": str(s.data_dir)} for s in enrolled],
+        "services": [{"kind": s.kind, "unit": s.unit, "user": s.user, "config": str(s.config),
+                      "data_dir": str(s.data_dir)} for s in enrolled],
         "users": {p.pw_uid: p.pw_name for p in pwd.getpwall()},
         "groups": {g.gr_gid: g.gr_name for g in grp.getgrall()}}))
     tags = ["files", f"no={number}", f"books={saved_books['snapshot'] or ''}", f"machine={target.machine}",
