@@ -123,16 +123,13 @@ BEGIN
 END
 $$;
 
--- Cancels a subscription. Returns the ids of the account's earlier ones that have no opt-out, since a restore could
--- bring these back.
-CREATE OR REPLACE FUNCTION crm.cancel_subscription(its_id text, who text, at timestamptz)
-RETURNS SETOF text
-LANGUAGE sql AS $$
-	SELECT crm.end_subscription(its_id, 'cancelled', who, at);
-	SELECT o.id
+-- Returns the ids whose opt-outs cancel a subscription, as an array that ends with its own. The others are those of the
+-- account's earlier subscriptions that have none yet, since a restore could bring these back.
+CREATE OR REPLACE FUNCTION crm.ids_to_cancel(its_id text) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT jsonb_agg(o.id ORDER BY o.id = its_id)
 	FROM crm.subscription s
-	JOIN crm.subscription o ON o.account = ANY (book.kin(s.account))
-	WHERE s.id = its_id AND o.id <> its_id AND o.state = 'ended' AND NOT crm.is_cancelled(o.id);
+	JOIN crm.subscription o ON o.account = ANY (book.kin(s.account) || s.account)
+	WHERE s.id = its_id AND (o.id = its_id OR o.state = 'ended' AND NOT crm.is_cancelled(o.id))
 $$;
 
 -- Returns what an account could subscribe to, for each tier: `plan`, `tier`, `name`, `months`, `price`, `paid_until`,

@@ -16,9 +16,11 @@ static void on_cancelled(void *call, int err, const PGresult *rows, const char *
 
 static void on_found(struct call *c, const PGresult *rows)
 {
-	(void)rows;
-	if (renewal_cancel(c->d, call_text(c, "id"), call_text(c, "caller"), on_cancelled, c) != 0)
+	json_t *ids = json_loads(pg_text(rows, 0, 0), 0, NULL);
+
+	if (renewal_cancel(c->d, ids, call_text(c, "caller"), on_cancelled, c) != 0)
 		api_refuse(c->req, "crm_unavailable");
+	json_decref(ids);
 }
 
 /* The path names the account, so that the audit log does too. A subscription that has ended stays as it is. */

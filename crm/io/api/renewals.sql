@@ -70,7 +70,9 @@ WHERE s.id = @id
 
 -- name: find_renewal(account, id)
 -- No row: the account has no such subscription.
-SELECT id FROM crm.subscription WHERE id = @id AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])
+SELECT crm.ids_to_cancel(id)
+FROM crm.subscription
+WHERE id = @id AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])
 
 -- name: check_renewals(days, notice_days, now)
 -- One statement, so that all parts see one snapshot. The answer lists at most 1,000 differences.

@@ -118,46 +118,22 @@ void renewal_worker_wake(struct crmd *d)
 		worker_wake(&worker, &d->workers, PAUSE_S);
 }
 
-/* A cancellation that is under way. */
-struct cancellation {
-	const char *source; /* static */
-	db_callback done;
-	void *ctx;
-};
-
-static int note_opt_out(const char *id, const char *source)
+int renewal_cancel(struct crmd *d, const json_t *ids, const char *who, db_callback done, void *ctx)
 {
-	struct contact_hash subscription;
-
-	snprintf(subscription.hex, sizeof(subscription.hex), "%s", id);
-	return send_records_note_opt_out(subscription, "renewal", source);
-}
-
-static void on_cancelled(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct cancellation *c = ctx;
-
-	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
-		(void)note_opt_out(pg_text(rows, i, 0), c->source); /* these have ended anyway */
-	c->done(c->ctx, err, rows, message);
-	free(c);
-}
-
-int renewal_cancel(struct crmd *d, const char *id, const char *who, db_callback done, void *ctx)
-{
-	const char *source = who != NULL ? "user" : "page";
-	struct cancellation *c = malloc(sizeof(*c));
-	int r = c != NULL ? note_opt_out(id, source) : ERR_FULL;
+	struct contact_hash id = { 0 };
 	char at[CRM_TIME_BYTES];
 
-	if (r < 0) {
-		free(c);
-		return r;
+	for (size_t i = 0; i < json_array_size(ids); i++) {
+		int r;
+
+		snprintf(id.hex, sizeof(id.hex), "%s", json_string_value(json_array_get(ids, i)));
+		r = send_records_note_opt_out(id, "renewal", who != NULL ? "user" : "page");
+		if (r < 0)
+			return r;
 	}
 	FAULT_POINT("crm.renewal_after_opt_out");
-	*c = (struct cancellation){ source, done, ctx };
-	db_query(d->db, "SELECT crm.cancel_subscription($1, $2, $3)", 3,
-		 (const char *const[]){ id, who, crm_now(at) }, on_cancelled, c);
+	db_query(d->db, "SELECT crm.end_subscription($1, 'cancelled', $2, $3)", 3,
+		 (const char *const[]){ id.hex, who, crm_now(at) }, done, ctx);
 	renewal_worker_wake(d);
 	return 0;
 }

@@ -4,6 +4,7 @@ Each member buys a month on 03-01, which is paid until 03-31. Most cases share o
 
 import contextlib
 import copy
+import http.client
 
 import pytest
 
@@ -303,6 +304,16 @@ class Downtime(Outage):
 
 @pytest.mark.extended
 class Restore(Outage):
+    def cancel_fatally(self, member):
+        """trib-crm dies before the database has the cancellation."""
+        with self.chain.fault("crm.renewal_after_opt_out:1"), self.crm_down():
+            pass
+        with self.assertRaises((OSError, http.client.HTTPException)):
+            member["visitor"].post("/renewal/cancel", id=member["id"])
+        with self.crm_down():
+            pass
+        self.wait_online()
+
     def test_n13_after_a_restore_the_same_number_is_found_paid_and_a_cancellation_stands(self):
         member, cancelled = self.subscriber(faults=["pending never"]), self.subscriber()
         called, earlier = self.subscriber(faults=["pending"]), self.subscriber("stored_value", paid=3000)
@@ -311,7 +322,7 @@ class Restore(Outage):
         cancelled["visitor"].post("/renewal/cancel", id=cancelled["id"])
         self.chain.sql(f"SELECT crm.end_subscription('{earlier['id']}', 'payment_failed', NULL, now())")
         later = self.subscribe({**earlier, "visitor": self.sign_in(earlier)}, "stored_value")
-        later["visitor"].post("/renewal/cancel", id=later["id"])
+        self.cancel_fatally(later)
         self.go_to("03-31")
         self.chain.tribctl("renewal", "cancel", called["id"])
 

@@ -427,7 +427,8 @@ static void cancel(struct page_request *r)
 	{
 		if (!page_has(r, "id", json_text(s, "id")))
 			continue;
-		if (renewal_cancel(r->d, json_text(s, "id"), NULL, on_cancelled, r) < 0)
+		if (renewal_cancel(r->d, json_object_get(s, "ids_to_cancel"), NULL, on_cancelled,
+				   r) < 0)
 			page_fail(r, "the cancellation cannot be written");
 		return;
 	}

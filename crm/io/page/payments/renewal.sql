@@ -13,7 +13,7 @@ SELECT jsonb_build_object(
 	'items', ARRAY(
 		SELECT jsonb_build_object(
 			'id', s.id, 'plan', s.plan, 'method', s.method, 'price', s.price, 'months', s.months,
-			'due_on', s.due_on,
+			'due_on', s.due_on, 'ids_to_cancel', crm.ids_to_cancel(s.id),
 			'is_on_sale', (s.plan, s.tier)
 				IN (SELECT id, tier FROM book.membership_plans() WHERE price > 0),
 			'state', CASE WHEN crm.is_cancelled(s.id) THEN 'ended' ELSE s.state END, 'reason', s.reason,
