@@ -4,32 +4,17 @@ CASE WHEN s.store <> @asker::int4 THEN
 	trib.store_quota('receipts', @asker::int4) - (trib.away_now(@asker::int4)).receipts_in_hour
 END
 
--- fragment: IS_OF_LOST_HOST
--- Whether the receipt's last holder was lost with HQ's machine, in the recovery that is under way.
-EXISTS (
-	SELECT FROM trib.chain c, trib.incarnation i
-	WHERE c.lost_hosts <> '{}' AND c.lost_hosts ? encode(i.certificate, 'hex')
-		AND trib.holder_of(i.store, i.incarnation) = coalesce(
-			(
-				SELECT x.holder
-				FROM trib.receipt x
-				WHERE (x.store, x.incarnation, x.seq) = (s.store, r.incarnation, r.seq)
-			),
-			trib.holder_of(s.store, r.incarnation)
-		)
-)
-
 -- name: by_number(store_code, asker, incarnation, seq)
--- columns: store, incarnation, seq, holder, is_reserved, receipts_left, receiver, is_of_lost_host
+-- columns: store, incarnation, seq, holder, is_reserved, receipts_left, receiver
 -- Finds a receipt by the number of its entry.
-SELECT s.store, r.*, {RECEIPTS_LEFT}, trib.membership_receiver(s.store, r.incarnation, r.seq), {IS_OF_LOST_HOST}
+SELECT s.store, r.*, {RECEIPTS_LEFT}, trib.membership_receiver(s.store, r.incarnation, r.seq)
 FROM trib.store s, trib.find_receipt(s.store, @asker::int4, @incarnation::int4, @seq::int8, NULL) r
 WHERE s.code = @store_code AND s.store <> 0
 
 -- name: by_order(store_code, asker, order_no)
 -- Finds a receipt by its order number. It has the same columns. If the search has needed the archive, it runs on the
 -- connection for that (archive.h), and also makes the entry live, which its hand-over will need.
-SELECT s.store, r.*, {RECEIPTS_LEFT}, trib.membership_receiver(s.store, r.incarnation, r.seq), {IS_OF_LOST_HOST}
+SELECT s.store, r.*, {RECEIPTS_LEFT}, trib.membership_receiver(s.store, r.incarnation, r.seq)
 FROM trib.store s, trib.find_receipt(s.store, @asker::int4, NULL, NULL, @order_no) r
 WHERE s.code = @store_code AND s.store <> 0
 	AND CASE

@@ -34,6 +34,8 @@ APT_REPOSITORY = Path("/var/lib/trib-repository")
 RESERVE_BYTES = 400 << 20
 TOKEN_FILE = "restore.token"
 LANE_FILE = "online.token"  # of trib-crm
+IDENTITIES = {kind: services.KINDS[kind][1] for kind in ("relay", "crm")}  # each enrolment changes that file
+NEW_IDENTITY = ".identity.new"  # no backup has such a name
 REASON = {"reason": "trib-backup restore"}
 OLD_S = 2 * 86400
 QUIET_S = 15  # a host that is online connects within that time
@@ -275,23 +277,11 @@ def put_back_staged(manifest, paths):
     shutil.rmtree(STAGE)
 
 
-def find_enrolled_since(manifest):
-    """The paths of each relay and trib-crm that the staged snapshot has with another identity than this machine."""
-    paths = []
-    for s in (s for s in manifest["services"] if s["kind"] in ("relay", "crm")):
-        identity = services.KINDS[s["kind"]][1]
-        if read_staged(staged(manifest, s["data_dir"]) / identity) != read_staged(Path(s["data_dir"], identity)):
-            paths += [path for path in manifest["paths"]
-                      if path in (s["data_dir"], s["config"]) or Path(path).name.startswith(f"{s['unit']}.")]
-    return paths
-
-
 def stage_records(repository, snapshot):
-    """Read what no restore may undo. Returns the snapshot's manifest, the certificates of the nodes that ran on its
-    machine, (service, name, text) of its URGENT files, and find_enrolled_since(), whose paths are then staged."""
+    """Returns the snapshot's manifest, the certificates of the nodes that ran on its machine, and (service, name, text)
+    of the files that no restore may undo."""
     manifest = repository.manifest(snapshot)
-    stage_files(repository, snapshot["id"],
-                *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin", "hq.token")))
+    stage_files(repository, snapshot["id"], *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin")))
     certificates = [saved.hex() for saved in map(read_staged, STAGE.rglob("certificate.bin")) if saved]
     files = [(s, name, saved.decode("utf-8", "replace")) for s in services.find_all() if s.data_dir.is_dir()
              for name in copies.URGENT if (saved := read_staged(staged(manifest, s.data_dir) / name)) is not None]
@@ -300,18 +290,47 @@ def stage_records(repository, snapshot):
             dict(json.loads(text))
     except (TypeError, ValueError):
         raise Failure(tr("the file approvals is damaged", "approvals 文件已损坏")) from None
-    paths = find_enrolled_since(manifest)
+    return manifest, certificates, files
+
+
+def stage_enrolled_since(repository, snapshot):
+    """Stage each relay and trib-crm that the snapshot has with another identity than this machine. Returns the
+    manifest, those of its services, and their paths."""
+    def has_other_identity(s):
+        name = IDENTITIES[s["kind"]]
+        saved = read_staged(staged(manifest, s["data_dir"]) / name)
+        return saved not in (None, read_staged(Path(s["data_dir"], name)))
+
+    manifest = repository.manifest(snapshot)
+    stage_files(repository, snapshot["id"], *(f"--include={name}" for name in IDENTITIES.values()))
+    found = [s for s in manifest["services"] if s["kind"] in IDENTITIES and has_other_identity(s)]
+    paths = [path for s in found for path in manifest["paths"]
+             if path in (s["data_dir"], s["config"]) or Path(path).name.startswith(f"{s['unit']}.")]
     if paths:
         stage_files(repository, snapshot["id"], *(f"--include={manifest['paths'][path]}" for path in paths))
+    return manifest, found, paths
+
+
+def put_back_enrolled_since(manifest, found, paths):
+    """Each identity comes last, so that the next run repeats all this if the process dies."""
+    check_packages(found)
+    for s in found:
+        folder = staged(manifest, s["data_dir"])
         # That spool begins where newer books end, and that lane may be of a host that this machine lacks.
-        run("find", STAGE, "(", "-name", recent.SPOOL_COPY, "-o", "-name", LANE_FILE, ")", "-delete")
-        files += [(s, LANE_FILE, s.read(LANE_FILE)) for s in services.find_all() if (s.data_dir / LANE_FILE).exists()]
-    return manifest, certificates, files, paths
+        for name in (recent.SPOOL_COPY, LANE_FILE):
+            remove(folder / name)
+        if read_staged(Path(s["data_dir"], LANE_FILE)) is not None:
+            run("cp", "-a", Path(s["data_dir"], LANE_FILE), folder)
+        (folder / IDENTITIES[s["kind"]]).rename(folder / NEW_IDENTITY)
+    put_back_staged(manifest, paths)
+    os.sync()
+    for s in found:
+        Path(s["data_dir"], NEW_IDENTITY).rename(Path(s["data_dir"], IDENTITIES[s["kind"]]))
 
 
-def take_newest_records(target, position):
-    """Put back what stage_records() reads of the newest backup or copy that can be read, and is newer than this
-    position_of(). Returns its manifest and its certificates, or (None, []) if there is none."""
+def read_newest(target, position, stage, what):
+    """Returns stage(repository, snapshot) of the newest backup or copy for which it succeeds, and which is newer than
+    this position_of(); or None. A warning names `what` if a newer one has failed."""
     found, failures = None, []
     try:
         snapshots = target.snapshots()
@@ -322,19 +341,25 @@ def take_newest_records(target, position):
         if position_of(snapshot) <= tuple(position):
             break
         try:
-            found = stage_records(target if snapshot in backups else target.copies(), snapshot)
+            found = stage(target if snapshot in backups else target.copies(), snapshot)
             break
         except Failure as error:
             failures.append(error)
     if failures:
-        say(f"warning: going on without the newest users, opt-outs and certificates: {failures[0]}",
-            f"注意：最新的用户、退订记录和证书无法读取，将继续：{failures[0]}")
-    if found is None:
-        shutil.rmtree(STAGE, ignore_errors=True)
-        return None, []
-    manifest, certificates, files, paths = found
-    check_packages([s for s in manifest["services"] if s["data_dir"] in paths])
-    put_back_staged(manifest, paths)
+        say(f"warning: going on without the newest {what}: {failures[0]}",
+            f"注意：最新的{what}无法读取，将继续：{failures[0]}")
+    return found
+
+
+def take_newest_records(target, position):
+    """Put back what no restore may undo, if the target has newer than this position_of(). Returns the manifest and the
+    certificates of stage_records(), or (None, [])."""
+    enrolled = read_newest(target, position, stage_enrolled_since, tr("keys of services", "服务密钥"))
+    if enrolled is not None:
+        put_back_enrolled_since(*enrolled)
+    manifest, certificates, files = read_newest(
+        target, position, stage_records, tr("users, opt-outs and certificates", "用户、退订记录和证书")) or (None, [], [])
+    shutil.rmtree(STAGE, ignore_errors=True)
     for service, name, text in files:
         service.write(name, text)
     return manifest, certificates
