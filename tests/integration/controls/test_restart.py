@@ -30,22 +30,7 @@ STORED = "SELECT 1 FROM trib.stored_revocation UNION ALL SELECT 1 FROM trib.card
 
 
 class RestartedChain(BackedUpChain):
-    """A chain whose HQ and PostgreSQL can be stopped together."""
-
-    @contextlib.contextmanager
-    def hq_machine_off(self, *settings):
-        """Meanwhile neither HQ nor PostgreSQL runs. Yields the folder of the cluster."""
-        if self.process("hq").pid:
-            self.kill(self.hq())
-        self._postgres("stop", "immediate")
-        yield pathlib.Path(self.dir, "pg/data")
-        self._postgres("start", *settings)
-        wait_until(lambda: self.sql("SELECT pg_is_in_recovery()") == [["f"]])
-        self.start(self.hq())
-
-    def reboot_hq(self):
-        with self.hq_machine_off():
-            pass
+    """A chain whose HQ can be put back as a whole machine, or be left off for long."""
 
     def stop_hq_since(self, interval):
         """Stop HQ, and date its last tick back by this SQL interval."""
@@ -65,13 +50,6 @@ class RestartedChain(BackedUpChain):
                 os.rename(f"{folder}.copy", folder)
             for region in with_regions:
                 self.restore_relay(region)
-
-    def renew_watermarks(self, *hosts):
-        """Return when these hosts and their relays have HQ's present watermark. A new link begins with it."""
-        self.kill(self.hq())
-        wait_until(lambda: all(self.health(host)["hq"] == "offline" for host in hosts))
-        self.start(self.hq())
-        wait_until(lambda: all(self.health(host)["hq"] == "online" for host in hosts))
 
     def wait_logged(self, text):
         wait_until(lambda: text in pathlib.Path(self.log("hq")).read_text("utf-8"), what=f"HQ logs {text}, which")

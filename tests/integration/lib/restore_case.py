@@ -1,6 +1,8 @@
 """Shared code for the tests in which HQ's database is restored from an older backup."""
 
+import contextlib
 import os
+import pathlib
 import shutil
 import subprocess
 
@@ -40,6 +42,28 @@ class BackedUpChain(RelayChain):
         self.kill(self.hq())
         self.load(dump)
         self.start(self.hq())
+
+    @contextlib.contextmanager
+    def hq_machine_off(self, *settings):
+        """Meanwhile neither HQ nor PostgreSQL runs. Yields the folder of the cluster."""
+        if self.process("hq").pid:
+            self.kill(self.hq())
+        self._postgres("stop", "immediate")
+        yield pathlib.Path(self.dir, "pg/data")
+        self._postgres("start", *settings)
+        wait_until(lambda: self.sql("SELECT pg_is_in_recovery()") == [["f"]])
+        self.start(self.hq())
+
+    def reboot_hq(self):
+        with self.hq_machine_off():
+            pass
+
+    def renew_watermarks(self, *hosts):
+        """Return when these hosts and their relays have HQ's present watermark. A new link begins with it."""
+        self.kill(self.hq())
+        wait_until(lambda: all(self.health(host)["hq"] == "offline" for host in hosts))
+        self.start(self.hq())
+        wait_until(lambda: all(self.health(host)["hq"] == "online" for host in hosts))
 
     def save_relay(self, region):
         relay = self.relay(region)
