@@ -52,7 +52,7 @@ WHERE state = 'active' AND EXISTS (SELECT FROM due)
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules, first_open_day,
 --   is_unverified, is_same_database, n_skips, is_promoted, approvals, counted_decisions, has_lost_hosts,
---   keys_mac, stolen_relays, tick, outage_ms
+--   keys_mac, stolen_relays, tick, outage_ms, is_resumed_early
 -- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
@@ -65,7 +65,8 @@ SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, firs
 	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac,
 	stolen_relays,
 	w.tick,
-	(1000 * abs(extract(epoch FROM now() - w.at)))::int8 AS outage_ms -- a clock that went back proves nothing
+	(1000 * abs(extract(epoch FROM now() - w.at)))::int8 AS outage_ms, -- a clock that went back proves nothing
+	is_resumed_early
 FROM trib.chain
 CROSS JOIN trib.watermark w
 

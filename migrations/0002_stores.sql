@@ -23,6 +23,7 @@ CREATE TABLE trib.chain (
 	reported_witness text,         -- trib.witness() when the last exception `books_restored` was opened
 	machine_restored_at timestamptz, -- when HQ's machine was last restored from a backup (SP13)
 	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
+	is_resumed_early boolean NOT NULL DEFAULT false, -- not all nodes have reported since that command (MD25)
 	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
 	pruned_seqs bigint[] NOT NULL DEFAULT '{}', -- for each of them, how far its host has applied that log, or 0
 	skips integer NOT NULL DEFAULT 0, -- how often HQ has skipped decision numbers, after a possible restore

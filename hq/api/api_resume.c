@@ -13,6 +13,7 @@ static void on_resumed(struct call *c, const PGresult *rows)
 	(void)rows;
 	book_reload(c->h->book); /* for the numbers that were skipped */
 	c->h->recovery->override = (enum recovery_override)call_int(c, "override");
+	c->h->recovery->is_resumed_early = !call_bool(c, "give_up");
 	c->h->recovery->n_changes++;
 	recovery_job_wake();
 	log_event(LOG_LEVEL_NOTICE, "books_resumed", "override=%d", (int)call_int(c, "override"));

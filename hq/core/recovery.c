@@ -548,7 +548,7 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 		m->move_back_ms = now_ms + MOVE_BACK_INTERVAL_MS;
 	apply_override(m, now_ms);
 	v = survey(m, now_ms);
-	m->has_all_reports = n_awaited == 0 && !v.is_offline;
+	m->is_resumed_early &= n_awaited > 0 || v.is_offline || v.is_lacking;
 	v.is_offline = n_awaited > 0 || (v.is_offline && waits_for_hosts(m));
 	is_gathering = (v.is_offline || v.is_lacking) && now_ms < m->news_ms + RECOVERY_GRACE_MS;
 	/* Some messages may never come. Bookings alone must not start the wait for them again. */

@@ -91,8 +91,9 @@
  *       bears what the account no longer has. HQ never takes more than the account has received since that grant.
  *  MD24 A lost store whose code was enrolled again comes back under another code, and fenced. So its entries are booked
  *       as late ones, and no two hosts sell under one code.
- *  MD25 While a node may have grants that the books lack, HQ pays nothing out, and grants no receipt that it has held
- *       all along. Unlike value on a card (MD23), money that was paid out twice cannot be taken back. */
+ *  MD25 While a node may have grants that the books lack, HQ pays nothing out. For a store's refund, it grants
+ *       no receipt that it has held all along, and no lot that is older than its start.
+ *       Unlike value on a card (MD23), money that was paid out twice cannot be taken back. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -185,7 +186,9 @@ struct recovery {
 	enum recovery_override override;
 	enum recovery_override timed_override; /* the one that was given at override_ms */
 	uint64_t override_ms;
-	bool has_all_reports; /* of relays and active hosts, at the last recovery_next() */
+	/* An operator has confirmed, and not all nodes have reported since. Unlike `override`, this outlasts a
+	 * restart of the database (MD25). */
+	bool is_resumed_early;
 	bool has_lost_hosts; /* MD8 */
 	uint64_t catch_up_until_ms; /* MD9; 0: HQ has caught up */
 	bool is_gathering; /* messages are coming back, so nothing is booked (MD3) */
@@ -326,8 +329,7 @@ static inline bool recovery_is_restored(const struct recovery *m)
 /* MD25. If only the offline nodes have traded since the backup, the books count as verified after a confirmation. */
 static inline bool recovery_may_lack_grants(const struct recovery *m)
 {
-	return recovery_is_restored(m) ||
-	       (m->override == RECOVERY_OVERRIDE_GO_ON && !m->has_all_reports);
+	return recovery_is_restored(m) || m->is_resumed_early;
 }
 
 bool recovery_is_log_open(const struct recovery *m, uint32_t stream);

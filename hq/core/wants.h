@@ -157,6 +157,7 @@ struct wants_asked {
 	bool is_part; /* only the shortfall of the lot is wanted, not all of it */
 	char item[LOT_ITEM_MAX + 1]; /* the facts should show that another node holds it; or "" */
 	uint64_t after_seq; /* with a lot: where the stream's journal ended; 0: not sent */
+	int64_t doubt_until_ms; /* a restore may have lost grants of the lots issued before this wall time; or 0 */
 	int32_t today;
 	bool takes_less;
 	uint8_t card[ACCOUNT_ID_BYTES]; /* that was shown; zeroes: not sent */

@@ -340,6 +340,13 @@ static bool has_other_holder(const struct wants_asked *asked, const struct wants
 	return a->has_stranded || a->is_sweep_awaited;
 }
 
+/* Whether the pool's part of a lot may be an offline store's by a lost grant. The want is for a refund (MD25). */
+static bool is_in_doubt(const struct wants *t, const struct wants_asked *asked)
+{
+	return t->n_moves > 0 && asked->unit == TRIB__V1__UNIT__UNIT_VALUE &&
+	       t->moves[0].slice->issued_ms < asked->doubt_until_ms;
+}
+
 /* Serve a want of one lot: it wants all that there is of the lot, wherever it is.
  *
  * The want may have overtaken the entry with which its own store returned a part of the lot. The
@@ -362,7 +369,9 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 
 	if (!may_take(t, s, a, in_reach(&w->asked, a, 0), out))
 		return;
-	if (!is_over(t, w) && recall(t, s, a, HELD_MAX, out) > 0)
+	if (is_in_doubt(t, &w->asked))
+		end_front(t, s, WANTS_HELD, out);
+	else if (!is_over(t, w) && recall(t, s, a, HELD_MAX, out) > 0)
 		wait(t, s, out);
 	else if (!is_over(t, w) && here < w->asked.shortfall && (is_behind || a->is_sweep_awaited))
 		wants_account_on_failed(t, s->first, out);

@@ -82,10 +82,11 @@ CREATE OR REPLACE FUNCTION trib.end_open_decisions() RETURNS void LANGUAGE sql A
 $$;
 
 -- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those
--- whose down logs may be longer than HQ's copy, and `pruned` has their `pruned_seq` (MD22). If `epoch` is new, it also
--- skips numbers and opens the exception `books_restored`, once for each restore.
+-- whose down logs may be longer than HQ's copy, and `pruned` has their `pruned_seq` (MD22). `is_early` is for MD25.
+-- If `epoch` is new, it also skips numbers and opens the exception `books_restored`, once for each restore.
 CREATE OR REPLACE FUNCTION trib.save_recovery(
-	epoch integer, restored boolean, allowed integer, holders integer[], pruned bigint[]
+	epoch integer, restored boolean, allowed integer, holders integer[], pruned bigint[],
+	is_early boolean DEFAULT false
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -99,7 +100,7 @@ DECLARE
 BEGIN
 	UPDATE trib.chain
 	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
-		unreported = holders, pruned_seqs = pruned,
+		unreported = holders, pruned_seqs = pruned, is_resumed_early = is_early,
 		lost_hosts = CASE WHEN restored THEN lost_hosts ELSE '{}' END;
 	PERFORM trib.report_lost_decisions() WHERE NOT restored;
 	DELETE FROM trib.debt_sent WHERE NOT restored;
@@ -875,7 +876,9 @@ CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) 
 
 	SELECT trib.skip_for_outage();
 
-	UPDATE trib.chain SET override = allowed, first_rules = greatest(first_rules, rules)
+	UPDATE trib.chain
+	SET override = allowed, first_rules = greatest(first_rules, rules),
+		is_resumed_early = allowed = 1 -- RECOVERY_OVERRIDE_GO_ON
 $$;
 
 -- Prepares HQ to continue without the reports of these regions after a plain restart (MD6). Like trib.resume(), it

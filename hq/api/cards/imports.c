@@ -221,8 +221,10 @@ void call_send_back(struct call *c)
 {
 	struct bound_statement s;
 
-	if (api_check_permit(c->req, &way_back_proposals, call_text(c, "store"), json_object(),
-			     call_text(c, "reason")) &&
-	    call_bind(c, STATEMENT(send_back), &s))
+	if (recovery_may_lack_grants(c->h->recovery)) /* MD25 */
+		api_refuse(c->req, HQ_ERROR_BOOKS_UNVERIFIED);
+	else if (api_check_permit(c->req, &way_back_proposals, call_text(c, "store"), json_object(),
+				  call_text(c, "reason")) &&
+		 call_bind(c, STATEMENT(send_back), &s))
 		via_decisions(c, &s, on_sent_back);
 }

@@ -188,7 +188,7 @@ enum card_outcome transfers_judge(struct transfer *t, const char *read, const ui
 		.receiver = t->receiver,
 		.is_repeat = t->request->want == NULL && is_account(row, "receiver", receiver),
 		.is_recovering = json_is_true(json_object_get(row, "is_recovering")) ||
-				 recovery_is_restored(b->h->recovery),
+				 recovery_may_lack_grants(b->h->recovery),
 		.is_paused = json_is_true(json_object_get(row, "is_paused")),
 		.needs_approval = t->request->needs_approval,
 		.farthest = farthest_of(b->h, held, giver, t->holder),

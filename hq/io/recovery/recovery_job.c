@@ -65,9 +65,9 @@ static bool is_log_saved(const struct recovery *m, uint32_t stream)
 	       (m->state == RECOVERY_VERIFIED || recovery_is_host_ahead(m, stream));
 }
 
-/* The state as one array: the epoch, whether the books were restored, the override, the holders
- * whose down log's end is not reported yet, and for each of these its `pruned_seq` or 0 (MD22).
- * Returns the length in bytes of the first three, which no relay can change at will. */
+/* The state as one array: the epoch, whether the books were restored, the override, `is_resumed_early`, the
+ * holders whose down log's end is not reported yet, and for each of these its `pruned_seq` or 0 (MD22).
+ * Returns the length in bytes of the first four, which no relay can change at will. */
 static size_t describe(struct sqltext *ret)
 {
 	const struct hqd *h = recovery_job.h;
@@ -78,6 +78,7 @@ static size_t describe(struct sqltext *ret)
 	sqltext_item_int(ret, recovery_job.epoch);
 	sqltext_item_int(ret, recovery_is_restored(m));
 	sqltext_item_int(ret, m->override);
+	sqltext_item_int(ret, m->is_resumed_early);
 	own_bytes = strlen(ret->data);
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		if (is_log_saved(m, i))
@@ -143,6 +144,7 @@ static void load_first(struct hqd *h, const PGresult *chain)
 	if (!is_unverified)
 		h->recovery->override =
 			(enum recovery_override)pg_int(chain, 0, PQfnumber(chain, "override"));
+	h->recovery->is_resumed_early = pg_bool(chain, 0, PQfnumber(chain, "is_resumed_early"));
 	describe(&recovery_job.saved);
 	relays_await(h);
 	h->recovery->start = (struct recovery_start){

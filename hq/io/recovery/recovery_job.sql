@@ -16,6 +16,6 @@ WHERE NOT EXISTS (
 )
 
 -- name: save_recovery(state)
--- `state` has three numbers, then n holders, and then their n pruned seqs. See describe() in recovery_job.c.
-SELECT trib.save_recovery(s[1]::int4, s[2] = 1, s[3]::int4, s[4:3 + n]::int4[], s[4 + n:])
-FROM (SELECT @state::int8[] AS s, (cardinality(@state::int8[]) - 3) / 2 AS n) x
+-- `state` has four numbers, then n holders, and then their n pruned seqs. See describe() in recovery_job.c.
+SELECT trib.save_recovery(s[1]::int4, s[2] = 1, s[3]::int4, s[5:4 + n]::int4[], s[5 + n:], s[4] = 1)
+FROM (SELECT @state::int8[] AS s, (cardinality(@state::int8[]) - 4) / 2 AS n) x

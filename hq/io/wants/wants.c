@@ -120,6 +120,8 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .is_own_lot = w->lot > 0 && !w->is_part &&
 						 holder_node(lot_holder(w->lot)) == s->node,
 				   .has_pin = w->pin.len == WANTS_PIN_BYTES };
+	if (recovery_may_lack_grants(hq_wants.h->recovery))
+		a->doubt_until_ms = hq_wall_ms() - (hq_mono_ms() - hq_wants.h->started_ms);
 	if (w->item != NULL)
 		snprintf(a->item, sizeof(a->item), "%s", w->item);
 	if (w->queued_order != NULL)

@@ -197,13 +197,6 @@ void hq_wants_read(const struct wants_effect *e)
 
 /* ---- receipts ---- */
 
-/* MD25. A host that was lost with HQ's machine had its receipts until then, so no lost grant has them. */
-static bool is_in_doubt(const struct hqd *h, const PGresult *rows)
-{
-	return recovery_may_lack_grants(h->recovery) &&
-	       !pg_bool(rows, 0, BY_NUMBER_IS_OF_LOST_HOST);
-}
-
 static void on_located(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	uint32_t *want = ctx;
@@ -229,7 +222,9 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 		ev.away.is_limited[WANTS_RECEIPTS] = !pg_null(rows, 0, BY_NUMBER_RECEIPTS_LEFT);
 		ev.away.left[WANTS_RECEIPTS] = pg_int(rows, 0, BY_NUMBER_RECEIPTS_LEFT);
 		if (holder == 0)
-			ev.located.location = is_in_doubt(h, rows) ? WANTS_IN_DOUBT : WANTS_AT_HQ;
+			ev.located.location = recovery_may_lack_grants(h->recovery) ?
+						      WANTS_IN_DOUBT :
+						      WANTS_AT_HQ;
 		if (s != NULL) {
 			ev.located.location = WANTS_AT_STORE;
 			ev.located.stream = s->index;

@@ -9,6 +9,7 @@ from cards_case import Cards
 from harness import wait_until
 from incarnations_case import REASON
 from restore_case import RestoreCase
+from tier_rules import publish
 
 
 class AfterBooksResume(Cards, RestoreCase):
@@ -33,6 +34,30 @@ class AfterBooksResume(Cards, RestoreCase):
         self.refund(self.b, refunded, "refund_exceeds_sale")
         self.assertEqual(self.of_card(card), 1000)
 
+    @pytest.mark.extended
+    @pytest.mark.without_refills("it arranges what the pool has when the backup is made")
+    def test_a_top_up_is_refunded_from_the_pool_only_if_it_is_newer_than_the_restore(self):
+        def pooled():
+            card = self.card(self.a, 10000)
+            top_up = self.top_up(self.a, card, 1000)
+            wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.holding JOIN book.card USING (account)"
+                                              f" WHERE node = 0 AND principal > 0 AND {self.chain.is_card(card)}"))
+            return card, top_up
+        publish(self.chain, {"name": "pool", "account_types": [{"name": "default", "offline_keep": 10000}]})
+        card, old = pooled()
+        dump = self.night()
+        self.spend(self.c, card, 600)
+        self.resume_without_region_2(dump)
+        new_card, new = pooled()
+
+        self.insist(self.a, "refunds", of={"txn": new["txn"]}, card_no=new_card)
+        self.refund(self.a, old, "insufficient_here", card_no=card)
+
+        self.heal_region_2()
+        self.insist(self.a, "refunds", of={"txn": old["txn"]}, card_no=card)
+        self.prove("books_restored")
+        self.assertEqual([self.of_card(card), self.of_card(new_card)], [10000, 10000])
+
     def lose_refund_without_a_trace(self):
         """HQ has a's receipt, because a is closed. So region 1 knows nothing of the lost time."""
         card = self.card(self.a, 1000)
@@ -48,15 +73,19 @@ class AfterBooksResume(Cards, RestoreCase):
         return card, sale
 
     @pytest.mark.extended
-    def test_nor_is_a_former_hosts_receipt_and_hq_pays_nothing_out_also_after_its_restart(self):
+    def test_nor_is_a_former_hosts_receipt_and_hq_pays_nothing_out_also_after_a_reboot(self):
         card, sale = self.lose_refund_without_a_trace()
-        self.chain.restart(self.chain.hq())
+        self.hq("cards/block", card_no=self.booked_card(self.b, 100))  # HQ's last message is no longer a lost one
+        self.chain.renew_watermarks(self.b)
+        self.chain.reboot_hq()
+        self.chain.wait_books(epoch=1)
         self.spend(self.b, self.card(self.b, 100), 100)
 
         self.refund(self.b, sale, "insufficient_here")
         self.at_hq("GET", f"transactions/{sale['txn']}/refund", expect="books_unverified")
         self.hq(f"accounts/{self.account(card)}/close", "books_unverified", cause="customer", expected_amount=700,
                 to="cash")
+        self.hq("imports/0102/back", "books_unverified")
 
         self.heal_region_2()
         self.prove("books_restored")

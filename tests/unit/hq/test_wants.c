@@ -449,6 +449,24 @@ static void a_lot_is_not_granted_in_part_at_the_deadline(void **state)
 	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_HELD);
 }
 
+static void a_lot_that_a_lost_grant_may_have_is_not_granted_for_a_refund(void **state)
+{
+	struct wants_fixture *d = *state;
+	struct wants_asked a = value(1, 7, 100);
+
+	a.lot = LOT;
+	fill_pool(d, 100);
+	a.doubt_until_ms = d->account.pool->slices[0].issued_ms + 1;
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_HELD);
+	a.id++;
+	a.doubt_until_ms--;
+	ask(d, a);
+	read_it(d);
+	only(d, WANTS_DO_GRANT);
+}
+
 static void a_want_of_a_lot_waits_for_the_return_that_it_has_overtaken(void **state)
 {
 	struct wants_fixture *d = *state;
@@ -552,6 +570,7 @@ int main(void)
 		TEST(a_later_want_whose_time_ends_is_judged_first),
 		TEST(one_lot_is_gathered_from_all_in_reach),
 		TEST(a_lot_is_not_granted_in_part_at_the_deadline),
+		TEST(a_lot_that_a_lost_grant_may_have_is_not_granted_for_a_refund),
 		TEST(a_lot_is_short_only_if_no_other_store_holds_some),
 		TEST(a_want_of_a_lot_waits_for_the_return_that_it_has_overtaken),
 		TEST(a_want_of_a_lot_waits_for_what_a_merged_account_has_of_it),
