@@ -310,8 +310,8 @@ class Restore(Outage):
             pass
         with self.assertRaises((OSError, http.client.HTTPException)):
             member["visitor"].post("/renewal/cancel", id=member["id"])
-        with self.crm_down():
-            pass
+        wait_until(lambda: self.chain.process("crm").pid is None)
+        self.chain.start(self.chain.crm())
         self.wait_online()
 
     def test_n13_after_a_restore_the_same_number_is_found_paid_and_a_cancellation_stands(self):
