@@ -69,6 +69,10 @@ def add_pause(s, m, new, things, **body):
 def pause(s, m, _):
     """Of everything, or of one tier. That of a period which begins today is a later start."""
     things, first_day = m.pausable(s.today), s.today + DAY * s.random.choice([0, 0, 3, 7])
+    # A later start leaves no used day, so today's savings would lower the refund (EN31). The model has no savings.
+    if any(sale.saved_on == s.today for sale in m.sales) and \
+            any(isinstance(x, Period) and x.days_begun(s.today) == 1 for x in things):
+        first_day = max(first_day, s.today + DAY)
     new, only = Pause(first_day, first_day + DAY * s.random.choice([3, 7, 19])), {}
     if isinstance(things[0], Period) and s.random.random() < 0.3:
         only = {"tier": things[0].tier}

@@ -169,7 +169,8 @@ def buy_goods(s, m, _):
     amounts = dict.fromkeys(TIERS, amount) | {"plain": 400 * amount}
     body = {"lines": [{"sku": sku, "qty": 1000, "amount": fen} for sku, fen in amounts.items()],
             "coupons": ["ten"] * has_coupon}
-    sell(s, m, store, "goods", sum(amounts.values()) - discount, body, discount=discount, has_coupon=has_coupon)
+    sell(s, m, store, "goods", sum(amounts.values()) - discount, body, discount=discount, has_coupon=has_coupon,
+         saved_on=s.today)
 
 
 @action(5, lambda s, m: can_pay(s, m)

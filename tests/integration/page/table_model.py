@@ -176,6 +176,7 @@ class Sale:
     last_refund: object = None
     buyer: str = None  # an account
     is_transferred: bool = False
+    saved_on: object = None  # the day on which tiers have lowered its price
 
     @property
     def rest(self):
