@@ -159,7 +159,12 @@ def buy_package_from_balance(s, m, rule):
     s.books.top_up(m, new_lot(s, order["txn"], rule["price"], rule, order=order, taken=taken_by(s, m, order, stored)))
 
 
-@action(5, can_pay)
+def can_save(s, m):
+    """On the day of a refund, the tier holds by the period that waits. That one has no used day to cover savings."""
+    return can_pay(s, m) and not any(p.ended_on == s.today and p.holds_on(s.today) for p in m.unfinished(s.today))
+
+
+@action(5, can_save)
 def buy_goods(s, m, _):
     """A tier saves a fen or two, and so all sales less than the price of a day. Savings then never lower a refund."""
     store, amount = s.any_store(), s.random.choice([10, 20])
