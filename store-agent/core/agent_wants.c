@@ -433,7 +433,7 @@ static bool needs_down_log(const struct agent_want *w) /* N7 */
 {
 	if (w->verdict == AGENT_VERDICT_ANSWERED)
 		return !w->is_opening && !w->is_card_ask;
-	return w->verdict == AGENT_VERDICT_SHORT && w->need.lot != 0 && !w->need.is_part;
+	return w->verdict == AGENT_VERDICT_SHORT && w->need.lot != 0;
 }
 
 static void report_due(struct agent *a, struct agent_effects *out)

@@ -27,9 +27,9 @@
  *       the relay drop the wants of sales.
  *   N7  A verdict can overtake a grant, which its facts count as the store's. So a look-up ends only
  *       when the store has the down log as far as HQ had written it; until then the balance would lack
- *       that grant. After a third of wait_ms, HQ's answer counts as it is. The verdict SHORT of a whole
- *       lot never counts without that log. A refund that would be refused because its facts are ahead
- *       of the log asks again.
+ *       that grant. After a third of wait_ms, HQ's answer counts as it is. The verdict SHORT of a lot,
+ *       or of some of its uses, never counts without that log: a refill may be bringing them. A refund
+ *       that would be refused because its facts are ahead of the log asks again.
  *   N8  A refill can cross a want of value. HQ cannot meet that want from what it has sent already, so
  *       the order is judged again, and asks only for what it still lacks. */
 #ifndef TRIB_AGENT_WANTS_H

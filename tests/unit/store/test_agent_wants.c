@@ -5,6 +5,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/holdings.h"
+#include "common/core/ledger/items.h"
 #include "store-agent/core/agent_internal.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit/store/grant_fixture.h"
@@ -262,6 +263,42 @@ static void a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken(void *
 	assert_int_equal(fixture_step(s, &written), 0);
 	fixture_commit(s);
 	assert_int_equal(a->outcome, AGENT_OUTCOME_FOUND);
+}
+
+static void a_use_waits_for_the_package_that_its_verdict_has_overtaken(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 0);
+	Trib__V1__ItemFact item = TRIB__V1__ITEM_FACT__INIT, *items = &item;
+	struct fixture_answer *a;
+	struct grant_fixture g;
+	bool is_known;
+
+	fixture_fill(s, CARD, 5000);
+	fixture_go_online(s);
+	grant_fixture_init(s, &g, 100000, 100000);
+	item_put(&g.terms, (char *)(uintptr_t)"massage",
+		 &(struct lot_item){ .per_use = 10000, .last_day = LOT_NEVER });
+	item.lot = g.slice.lot;
+	item.unit = g.slice.unit;
+	item.terms = &g.terms;
+	item.issuer_store = g.holder.store;
+	item.n_holders = g.facts.n_items = 1;
+	item.holders = g.holders;
+	g.facts.n_holders = 0;
+	g.facts.items = &items;
+	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
+	c.sale.package = (struct package_command){ .id = g.terms.item, .uses = 1 };
+	a = fixture_take(s, &c);
+	assert_true(s->want.need.is_part);
+
+	end_want_at(s, 1); /* a refill has taken the uses, so they are nowhere else */
+	assert_false(a->is_decided);
+	g.holder.store = s->id.store;
+	s->agent->down.accepted.seq = g.facts.down_seq = 1;
+	grant_fixture_give(s, &g, 0);
+	assert_true(a->is_append);
+	assert_int_equal(s->n_wants, 1);
 }
 
 static void hqs_answer_counts_if_that_down_log_is_late(void **state)
@@ -574,6 +611,7 @@ int main(void)
 		TEST(look_ups_beyond_their_rate_are_answered_without_hq),
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
 		TEST(a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken),
+		TEST(a_use_waits_for_the_package_that_its_verdict_has_overtaken),
 		TEST(hqs_answer_counts_if_that_down_log_is_late),
 		TEST(a_grant_that_crosses_another_does_not_count_its_value_twice),
 	};
