@@ -109,11 +109,11 @@ static bool want_remaining(const struct agent_loaded *l, struct agent_want *ret)
 	return true;
 }
 
-/* Whether HQ has just refused this part of a lot. */
+/* Whether HQ has just refused this part of a lot. After a refill, the order may need less of it. */
 static bool was_refused(const struct agent_want *w, const struct till_need *need)
 {
 	return w != NULL && w->verdict == AGENT_VERDICT_SHORT && w->need.is_part &&
-	       w->need.lot == need->lot;
+	       w->need.lot == need->lot && w->need.amount <= need->amount;
 }
 
 /* Find out what HQ could do for the order. False: nothing. */

@@ -265,10 +265,10 @@ static void a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken(void *
 	assert_int_equal(a->outcome, AGENT_OUTCOME_FOUND);
 }
 
-static void a_use_waits_for_the_package_that_its_verdict_has_overtaken(void **state)
+/* Take all 10 uses of a package. HQ says SHORT, because a refill is bringing `n_refilled` of them. */
+static struct fixture_answer *use_ahead_of_a_refill(struct store_fixture *s,
+						    struct agent_command *c, int64_t n_refilled)
 {
-	struct store_fixture *s = *state;
-	struct agent_command c = fixture_sale(s, "o1", CARD, 0);
 	Trib__V1__ItemFact item = TRIB__V1__ITEM_FACT__INIT, *items = &item;
 	struct fixture_answer *a;
 	struct grant_fixture g;
@@ -276,7 +276,7 @@ static void a_use_waits_for_the_package_that_its_verdict_has_overtaken(void **st
 
 	fixture_fill(s, CARD, 5000);
 	fixture_go_online(s);
-	grant_fixture_init(s, &g, 100000, 100000);
+	grant_fixture_init(s, &g, n_refilled * 10000, 100000);
 	item_put(&g.terms, (char *)(uintptr_t)"massage",
 		 &(struct lot_item){ .per_use = 10000, .last_day = LOT_NEVER });
 	item.lot = g.slice.lot;
@@ -288,17 +288,39 @@ static void a_use_waits_for_the_package_that_its_verdict_has_overtaken(void **st
 	g.facts.n_holders = 0;
 	g.facts.items = &items;
 	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
-	c.sale.package = (struct package_command){ .id = g.terms.item, .uses = 1 };
-	a = fixture_take(s, &c);
+	*c = fixture_sale(s, "o1", CARD, 0);
+	c->sale.package = (struct package_command){ .id = g.terms.item, .uses = 10 };
+	a = fixture_take(s, c);
 	assert_true(s->want.need.is_part);
 
-	end_want_at(s, 1); /* a refill has taken the uses, so they are nowhere else */
+	end_want_at(s, 1);
 	assert_false(a->is_decided);
-	g.holder.store = s->id.store;
+	g.holder.principal -= g.slice.principal;
 	s->agent->down.accepted.seq = g.facts.down_seq = 1;
 	grant_fixture_give(s, &g, 0);
-	assert_true(a->is_append);
+	return a;
+}
+
+static void a_use_waits_for_the_package_that_its_verdict_has_overtaken(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c;
+
+	assert_true(use_ahead_of_a_refill(s, &c, 10)->is_append);
 	assert_int_equal(s->n_wants, 1);
+}
+
+static void it_asks_again_for_the_uses_that_the_refill_lacks(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c;
+	struct fixture_answer *a = use_ahead_of_a_refill(s, &c, 9);
+
+	assert_int_equal(s->want.need.amount, 10000);
+	grant_fixture_end_want(s, NULL, AGENT_VERDICT_SHORT);
+	fixture_commit(s);
+	assert_int_equal(a->code, CODE_INSUFFICIENT_HERE);
+	assert_int_equal(s->n_wants, 2);
 }
 
 static void hqs_answer_counts_if_that_down_log_is_late(void **state)
@@ -612,6 +634,7 @@ int main(void)
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
 		TEST(a_look_up_waits_for_the_refill_that_its_verdict_has_overtaken),
 		TEST(a_use_waits_for_the_package_that_its_verdict_has_overtaken),
+		TEST(it_asks_again_for_the_uses_that_the_refill_lacks),
 		TEST(hqs_answer_counts_if_that_down_log_is_late),
 		TEST(a_grant_that_crosses_another_does_not_count_its_value_twice),
 	};
