@@ -133,14 +133,14 @@ class Cancellations(PageCase):
         self.shop(300000)
         receipts = [self.shop(5000) and self.receipt for _ in range(2)]
         self.assertIn("¥55.00 has gone onto your card", self.confirm(self.offer(MEMBERSHIP)).text)
-        before = self.account()["balance"]["principal"]
+        before = self.account()["principal"]
 
         for receipt in receipts:
             self.till("/v1/refunds", {"of": {"txn": receipt}})
             self.chain.wait_at_rest()
             self.confirm(self.offer(MEMBERSHIP))
 
-        self.assertEqual(self.account()["balance"]["principal"] - before, 1000)
+        self.assertEqual(self.account()["principal"] - before, 1000)
 
     def test_the_store_credit_is_the_sellers_debt_and_counts_for_its_cashier(self):
         def debt():
