@@ -165,6 +165,7 @@ CREATE TABLE trib.incarnation (
 	announced_misses bigint DEFAULT 100,
 	announced_queue bigint[] NOT NULL DEFAULT '{0, 0}', -- see trib.queue_limits()
 	announced_wallets integer DEFAULT 0, -- see trib.store_wallets(); null: not known after a restore
+	announced_ambiguous bigint NOT NULL DEFAULT 0, -- the highest `change_no` of trib.ambiguous_txn that it was sent
 	announced_upgrade bigint,      -- the target in its last settings
 	PRIMARY KEY (store, incarnation)
 ) WITH (autovacuum_analyze_scale_factor = 10);

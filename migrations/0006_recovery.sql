@@ -37,6 +37,19 @@ CREATE TABLE trib.late_order (
 	PRIMARY KEY (store, order_no, verb, incarnation, seq)
 );
 
+-- The txns that a host has printed for late entries which the books have under other txns (MD26). There is a row for
+-- each incarnation with such entries: one that carries a branch, or one whose store's code was enrolled again.
+CREATE TABLE trib.ambiguous_txn (
+	holder integer PRIMARY KEY,    -- that incarnation, as in trib.holder_of()
+	code text NOT NULL,            -- these four as printed
+	incarnation integer NOT NULL,
+	first_seq bigint NOT NULL,
+	last_seq bigint NOT NULL,
+	sent_seq bigint NOT NULL,      -- what hosts get as `last_seq`; it runs ahead until the incarnation has ended
+	booked_code text,              -- the books have the same txns under this code; null for a branch
+	change_no bigint NOT NULL      -- becomes the table's highest whenever hosts must get the row again
+);
+
 -- The grants that a recovery has found in down logs, and must book again.
 CREATE TABLE trib.redo (
 	store integer NOT NULL,

@@ -93,7 +93,10 @@
  *       as late ones, and no two hosts sell under one code.
  *  MD25 While a node may have grants that the books lack, HQ pays nothing out. For a store's refund, it grants
  *       no receipt that it has held all along, and no lot that is older than its start.
- *       Unlike value on a card (MD23), money that was paid out twice cannot be taken back. */
+ *       Unlike value on a card (MD23), money that was paid out twice cannot be taken back.
+ *  MD26 If a host has printed a txn that the books give to another entry, HQ tells all hosts. They then refund by that
+ *       txn only if the till confirms the order. Otherwise a customer's receipt would refund somebody else's sale.
+ *       That happens after MD24, and after a branch was rewritten (store-agent/core/branch.h). */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

@@ -33,7 +33,7 @@ CREATE OR REPLACE VIEW trib.table_class AS
 			status_time, claim, availability, incarnation_request, display_name, tier_top_up, account_known,
 			tier_review, tier_review_due, tier_review_postponed, tier_correction, quota_cursor, quota_day,
 			away, away_lot, member_due, member_found, second_opening, pin_added, card_notified, card_due,
-			refill_due, refill_cursor, archive, archive_copy
+			refill_due, refill_cursor, archive, archive_copy, ambiguous_txn
 		}'),
 		('trib', 'kept_outside', NULL, '{
 			region, replaced_relay, store, hq_user, stored_revocation, rule_set, rule_part, tier_status,
@@ -87,7 +87,7 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		}'),
 		('host', 'working', NULL, '{
 			down, question, meta, key_record, unanswered, foreign_receipt, found_member, holder, surplus,
-			returned, lot_elsewhere, item_lot, branch
+			returned, lot_elsewhere, item_lot, ambiguous_txn
 		}'),
 		('host', 'kept_outside', NULL, '{
 			rule_set, rule_part, account, card, card_state, account_cards, member, membership_facts, slice,

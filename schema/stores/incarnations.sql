@@ -481,6 +481,45 @@ BEGIN
 END
 $$;
 
+-- Returns the number of the last change of trib.ambiguous_txn that hosts must get, or 0.
+CREATE OR REPLACE FUNCTION trib.ambiguous_change_no() RETURNS bigint LANGUAGE sql STABLE
+	RETURN (SELECT coalesce(max(change_no), 0) FROM trib.ambiguous_txn);
+
+-- Records the txn that a host has printed for a late entry, if the books have the entry under another txn (MD26). Each
+-- change of `sent_seq` costs a message to every store, so the range doubles when it grows. It becomes exact with the
+-- incarnation's last entry.
+CREATE OR REPLACE FUNCTION trib.note_printed_txn(e trib.entry) RETURNS void LANGUAGE sql AS $$
+	-- Field 5 of a certificate is the store's code, and field 20 of an entry is `late_of`.
+	WITH printed AS (
+		SELECT convert_from(trib.field_of(trib.field_of(i.certificate, 1), 5), 'UTF8') AS code,
+			coalesce(trib.number_of(trib.field_of(late_of, 1)), e.incarnation) AS incarnation,
+			coalesce(trib.number_of(trib.field_of(late_of, 2)) & 4294967295, e.seq) AS seq,
+			CASE WHEN late_of IS NULL THEN s.code END AS booked_code
+		FROM trib.incarnation i
+		JOIN trib.store s USING (store)
+		CROSS JOIN trib.field_of(e.bytes, 20) late_of
+		WHERE (i.store, i.incarnation) = (e.store, e.incarnation) AND e.order_no IS NOT NULL
+	)
+	INSERT INTO trib.ambiguous_txn AS a (
+		holder, code, incarnation, first_seq, last_seq, sent_seq, booked_code, change_no
+	)
+	SELECT trib.holder_of(e.store, e.incarnation), code, incarnation, seq, seq, seq, booked_code,
+		trib.ambiguous_change_no() + 1
+	FROM printed
+	WHERE code IS DISTINCT FROM booked_code
+	ON CONFLICT (holder) DO UPDATE
+	SET last_seq = excluded.last_seq,
+		sent_seq = CASE WHEN excluded.last_seq > a.sent_seq THEN 2 * excluded.last_seq - a.first_seq
+			ELSE a.sent_seq END,
+		change_no = CASE WHEN excluded.last_seq > a.sent_seq THEN excluded.change_no ELSE a.change_no END
+	WHERE excluded.last_seq > a.last_seq;
+
+	UPDATE trib.ambiguous_txn
+	SET sent_seq = last_seq, change_no = trib.ambiguous_change_no() + 1
+	WHERE holder = trib.holder_of(e.store, e.incarnation) AND e.kind = trib.kind_no('incarnation_ended')
+		AND sent_seq > last_seq
+$$;
+
 -- Records that a late entry is being booked against what `holder` holds, and opens the exceptions that follow from it.
 -- The chain loses `value` and `points` by the entry, or gets them back if they are negative. `refunded` is what the
 -- entry refunded of a receipt that is elsewhere, and `collected` is points debt that had been passed on. `ordered` is
@@ -509,6 +548,7 @@ BEGIN
 			ELSE state
 		END
 	WHERE store = node AND incarnation IN (incarnation_no, (holder >> 20) + 1);
+	PERFORM trib.note_printed_txn(e);
 
 	IF loss <> '{}' THEN
 		INSERT INTO trib.exception (kind, store, account, evidence)

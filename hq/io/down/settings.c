@@ -21,6 +21,7 @@
 #define AT_ONCE_MAX 1024u
 #define GATHER_S 0.1
 #define EMPLOYEES_MAX 200 /* as in trib.staff_of_host() */
+#define AMBIGUOUS_MAX 200 /* as in the statement `due` */
 
 struct announcement {
 	struct hqd *h;
@@ -166,11 +167,32 @@ static Trib__V1__StoreStaff *read_staff(const json_t *staff)
 	return &m.list;
 }
 
+/* Add rows of trib.ambiguous_txn to the message. They borrow from `rows`, and are valid until the next call. */
+static void set_ambiguous(Trib__V1__DownMessage *m, const json_t *rows)
+{
+	static Trib__V1__AmbiguousTxns *pointers[AMBIGUOUS_MAX], ranges[AMBIGUOUS_MAX];
+
+	m->ambiguous = pointers;
+	for (size_t i = 0; i < json_array_size(rows) && i < AMBIGUOUS_MAX; i++) {
+		const json_t *row = json_array_get(rows, i);
+		Trib__V1__AmbiguousTxns *x = &ranges[i];
+
+		trib__v1__ambiguous_txns__init(x);
+		x->holder = (int32_t)json_integer_value(json_object_get(row, "holder"));
+		x->store = text_or_null(row, "code");
+		x->incarnation = (uint32_t)json_integer_value(json_object_get(row, "incarnation"));
+		x->first_seq = (uint64_t)json_integer_value(json_object_get(row, "first_seq"));
+		x->last_seq = (uint64_t)json_integer_value(json_object_get(row, "sent_seq"));
+		x->booked_store = text_or_null(row, "booked_code");
+		pointers[m->n_ambiguous++] = x;
+	}
+}
+
 static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *r, int row)
 {
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__StoreSettings body;
-	json_t *staff = NULL;
+	json_t *staff = NULL, *ambiguous = NULL;
 	int ret;
 
 	settings_init(&body, s->code, pg_text(r, row, DUE_ENTITY), pg_text(r, row, DUE_TIME_ZONE),
@@ -190,8 +212,13 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 		staff = xcheck(json_loads(pg_text(r, row, DUE_STAFF), 0, NULL));
 		m.staff = read_staff(staff);
 	}
+	if (!pg_null(r, row, DUE_AMBIGUOUS)) {
+		ambiguous = xcheck(json_loads(pg_text(r, row, DUE_AMBIGUOUS), 0, NULL));
+		set_ambiguous(&m, ambiguous);
+	}
 	ret = down_op_add(op, s, &m);
 	json_decref(staff);
+	json_decref(ambiguous);
 	return ret;
 }
 
@@ -203,10 +230,10 @@ static int fill(void *ctx, struct down_op *op)
 	struct announcement *a = ctx;
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
 	struct sqltext misses = { 0 }, staff = { 0 }, top_ups = { 0 }, upgrades = { 0 };
-	struct sqltext queued = { 0 }, per_card = { 0 }, wallets = { 0 };
+	struct sqltext queued = { 0 }, per_card = { 0 }, wallets = { 0 }, ambiguous = { 0 };
 	struct book_statement record = {
 		.sql = record_sql,
-		.n_params = 12,
+		.n_params = 13,
 	};
 	int ret = 0;
 
@@ -230,6 +257,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_int(&queued, pg_int(a->rows, i, DUE_QUEUED_LIMIT));
 		sqltext_item_int(&per_card, pg_int(a->rows, i, DUE_QUEUED_PER_CARD_LIMIT));
 		sqltext_item_int(&wallets, pg_int(a->rows, i, DUE_WALLETS));
+		sqltext_item_int(&ambiguous, pg_int(a->rows, i, DUE_AMBIGUOUS_NO));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
@@ -243,6 +271,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_array_end(&queued);
 	sqltext_array_end(&per_card);
 	sqltext_array_end(&wallets);
+	sqltext_array_end(&ambiguous);
 	record.values[0] = stores.data;
 	record.values[1] = incarnations.data;
 	record.values[2] = settings_kinds();
@@ -255,6 +284,7 @@ static int fill(void *ctx, struct down_op *op)
 	record.values[9] = queued.data;
 	record.values[10] = per_card.data;
 	record.values[11] = wallets.data;
+	record.values[12] = ambiguous.data;
 	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
@@ -268,6 +298,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_finish(&queued);
 	sqltext_finish(&per_card);
 	sqltext_finish(&wallets);
+	sqltext_finish(&ambiguous);
 	return ret;
 }
 

@@ -11,8 +11,9 @@ WHERE q.quota = c.quota AND q.default_limit <> c.most
 
 -- name: outdate_settings(kinds)
 -- columns: code
--- Marks the settings of each store as due whose quotas or wallets are not those that it was sent, and returns these
--- stores. Waiting for a row that ingest has locked could cause a deadlock, so such a store waits for the next run.
+-- Marks the settings of each store as due whose quotas, wallets or ambiguous txns are not those that it was sent, and
+-- returns these stores. Waiting for a row that ingest has locked could cause a deadlock, so such a store waits for the
+-- next run.
 WITH alike AS MATERIALIZED (
 	-- The functions are slow, so one store stands for all with the same business day and merchants, unless it has
 	-- quotas of its own.
@@ -30,8 +31,8 @@ WITH alike AS MATERIALIZED (
 	FROM wanted w
 	JOIN trib.incarnation i ON i.store = w.store
 	WHERE i.state = 'active' AND i.announced_kinds = @kinds::int[]
-		AND (i.announced_misses, i.announced_queue, i.announced_wallets)
-			IS DISTINCT FROM (w.misses, w.queue, w.wallets)
+		AND (i.announced_misses, i.announced_queue, i.announced_wallets, i.announced_ambiguous)
+			IS DISTINCT FROM (w.misses, w.queue, w.wallets, (SELECT trib.ambiguous_change_no()))
 	FOR NO KEY UPDATE OF i SKIP LOCKED
 )
 UPDATE trib.incarnation i
