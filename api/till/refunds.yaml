@@ -480,7 +480,13 @@ components:
     OfTxn:
       type: object
       required: [txn]
-      properties: {txn: {$ref: '#/components/schemas/Txn'}}
+      properties:
+        txn: {$ref: '#/components/schemas/Txn'}
+        confirmed:
+          type: boolean
+          description: >-
+            The cashier has compared the order that this `txn` finds with the customer's receipt. Needed only if the
+            order is `ambiguous`; otherwise the answer is `missing_field`.
       additionalProperties: false
 
     OfOrder:
@@ -586,6 +592,12 @@ components:
           const: true
           description: >-
             Another store or HQ has the receipt, so some refunds may be missing here. A quote of a refund fetches it.
+        ambiguous:
+          const: true
+          description: >-
+            Another order may have been printed with this `txn`, after a restore of a host or of HQ. A refund by this
+            `txn` needs `of.confirmed`.
+        other_txn: {$ref: '#/components/schemas/Txn', description: 'The `txn` that finds that order, if it is known.'}
         credited:
           $ref: '#/components/schemas/Minor'
           description: 'Of a refund: the store credit that it gave, which is paid back like a top-up.'

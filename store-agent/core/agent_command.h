@@ -184,6 +184,7 @@ struct agent_command {
 			uint32_t incarnation; /* if the till named it by txn */
 			uint64_t seq; /* 0: the till named it by order number */
 			const char *order_no; /* or NULL */
+			bool is_confirmed; /* the till has checked which order the txn finds */
 		} refund;
 		struct {
 			int32_t day; /* since 1970-01-01 */
@@ -278,7 +279,7 @@ struct agent_loaded {
 	bool is_receipt_away; /* it was handed over: only another node can refund it now */
 	/* away too: an earlier incarnation has left it, and it was never here */
 	bool is_receipt_left;
-	bool is_txn_ambiguous; /* a till also got this txn on a wrong branch (branch.h) */
+	bool is_txn_ambiguous; /* another order may have been printed with this txn (MD26) */
 	bool is_receipt_vague; /* NULL because orders of several days have that number */
 	struct agent_receipt_name receipt_name; /* by its entry's number */
 	int64_t receipt_refunded; /* sum of its refunds so far */

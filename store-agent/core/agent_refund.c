@@ -236,12 +236,13 @@ enum code agent_refund(const struct agent_case *x)
 
 	if (issued_lot_is_named(c->refund.store, c->refund.incarnation, c->refund.seq))
 		return refund_issued_lot(x);
-	if (l->is_txn_ambiguous) {
-		facts->param = "of.order_no";
+	/* ONLINE has its txns from the books, not from a printed receipt. */
+	if (l->is_txn_ambiguous && !c->refund.is_confirmed && !c->is_for_online) {
+		facts->param = "of.confirmed";
 		facts->detail = DETAIL(
-			"本机曾使用旧的流水副本，该交易号可能对应两笔订单，请用 of.store 和 of.order_no 指定",
-			"this host ran on an old copy of its journal, so two orders may have "
-			"that txn: name the order by of.store and of.order_no");
+			"可能有两张小票是这个交易号。请先核对订单再确认，或改用订单号",
+			"two receipts may have that txn: compare the order and confirm it, or name it "
+			"by its order number");
 		return CODE_MISSING_FIELD;
 	}
 	if (l->is_receipt_vague) {

@@ -351,6 +351,10 @@ int MUST_CHECK journal_take_grant(struct journal *j, uint64_t seq, const Trib__V
  * comes back. ERR_INVALID: it cannot be read. ERR_FULL. */
 int MUST_CHECK journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g);
 
+/* Store txns that may name two orders (MD26). If their store has got another code, so do the receipts of that store
+ * which are here. ERR_FULL. */
+int MUST_CHECK journal_put_ambiguous(struct journal *j, const Trib__V1__AmbiguousTxns *x);
+
 /* Note that the down message at seq has to be answered by an entry: it is a question. */
 int MUST_CHECK journal_put_question(struct journal *j, uint64_t seq);
 

@@ -57,8 +57,6 @@
 	X(COMMIT, "COMMIT")                                                                        \
 	X(ROLLBACK, "ROLLBACK")                                                                    \
 	X(ENTRY_PUT, "INSERT INTO entry (seq, bytes, head) VALUES (?1, ?2, ?3)")                   \
-	X(BRANCH_PUT, "INSERT INTO branch (first_ref, last_ref) VALUES (?1, ?2)")                  \
-	X(BRANCH_GET, "SELECT 1 FROM branch WHERE ?1 BETWEEN first_ref AND last_ref")              \
 	X(ENTRY_LAST, "SELECT seq, bytes, head FROM entry ORDER BY seq DESC LIMIT 1")              \
 	X(ENTRY_HEAD, "SELECT head FROM entry WHERE seq = ?1")                                     \
 	X(ENTRY_BYTES, "SELECT bytes FROM entry WHERE seq = ?1")                                   \
@@ -264,6 +262,12 @@
 		       "SET entry = ?6, refunded = ?7, returned = ?8, is_away = 0")                \
 	X(FOREIGN_SET, "UPDATE foreign_receipt SET refunded = ?2, is_away = ?3, returned = ?4 "    \
 		       "WHERE no = ?1")                                                            \
+	X(FOREIGN_RENAME, "UPDATE foreign_receipt SET store = ?2 WHERE node = ?1")                 \
+	X(AMBIGUOUS_PUT, "REPLACE INTO ambiguous_txn (holder, store, incarnation, first_seq, "     \
+			 "last_seq, booked_store) VALUES (?1, ?2, ?3, ?4, ?5, ?6)")                \
+	X(AMBIGUOUS_GET, "SELECT booked_store FROM ambiguous_txn WHERE store = ?1 "                \
+			 "AND incarnation = ?2 AND ?3 BETWEEN first_seq AND last_seq "             \
+			 "ORDER BY booked_store IS NULL")                                          \
 	X(QUESTION_PUT, "INSERT INTO question (down_seq) VALUES (?1)")                             \
 	X(QUESTION_DROP, "DELETE FROM question WHERE down_seq = ?1")                               \
 	X(QUESTION_ALL, "SELECT q.down_seq, d.bytes FROM question q JOIN down d "                  \
@@ -604,6 +608,11 @@ void journal_load_lots(struct journal *j, const Trib__V1__Entry *receipt);
 void journal_load_refund(struct journal *j, const char *store, uint32_t incarnation, uint64_t seq,
 			 const char *order_no);
 void journal_load_receipt(struct journal *j, uint64_t seq);
+
+/* Whether the txn may name two orders (MD26). If so, and ret_other is not NULL, it gets the txn under which the books
+ * have the other order, or "" if that is not known. It has TXN_TEXT_BYTES. */
+bool journal_is_txn_ambiguous(struct journal *j, const char *store, uint32_t incarnation,
+			      uint64_t seq, char *ret_other);
 
 /* Whether this incarnation has cancelled a refund that put money of the sale onto the card. */
 bool journal_is_credit_cancelled(struct journal *j, const Trib__V1__Entry *sale);

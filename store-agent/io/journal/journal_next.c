@@ -29,7 +29,7 @@ static const struct table {
 	/* A paid payment becomes pending: it may have been used or voided since, which trib-crm knows. */
 	{ "payment", UNREAD(DRAFTS), JOURNAL_PAYMENT_FIELDS ", iif(state = 1, 0, state) AS state",
 	  "WHERE state <= 2" },
-	{ "branch", UNREAD(OTHER), "*", "" },
+	{ "ambiguous_txn", UNREAD(OTHER), "*", "" },
 	{ "staff_event", UNREAD(OTHER), "*", "" },
 	{ "refused_sale", UNREAD(OTHER), "*", "" },
 	{ "code_use", UNREAD(OTHER), "*", "" },
@@ -218,15 +218,19 @@ bool journal_has_branch(struct journal *j, uint64_t common_seq)
 int journal_fill_next(struct journal *j, enum journal_state state, uint64_t common_seq,
 		      struct journal *next, uint32_t incarnation)
 {
-	sqlite3_stmt *st = journal_statement(next, JOURNAL_BRANCH_PUT);
 	uint64_t *seqs = calloc(j->end.seq - common_seq + 1, sizeof(*seqs));
 	struct walk w = { .j = j, .next = next, .branch = { incarnation, 0, seqs }, .seqs = seqs };
 	int r = seqs != NULL ? walk(&w, common_seq) : ERR_FULL;
 
 	if (r == 0 && w.branch.n > 0) {
-		journal_bind_int(st, 1, (int64_t)history_ref(j->incarnation, seqs[0]));
-		journal_bind_int(st, 2, (int64_t)history_ref(j->incarnation, seqs[w.branch.n - 1]));
-		r = journal_write(next, st);
+		Trib__V1__AmbiguousTxns printed = TRIB__V1__AMBIGUOUS_TXNS__INIT;
+
+		printed.holder = -(int32_t)incarnation;
+		printed.store = j->store;
+		printed.incarnation = j->incarnation;
+		printed.first_seq = seqs[0];
+		printed.last_seq = seqs[w.branch.n - 1];
+		r = journal_put_ambiguous(next, &printed);
 	}
 	free(seqs);
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]) && r == 0; i++) {

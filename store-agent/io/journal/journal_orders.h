@@ -27,6 +27,8 @@ struct journal_receipt {
 	struct receipt receipt; /* its entry is NULL if this store does not have it */
 	bool is_elsewhere; /* another node counts its refunds, so `receipt` may lack some */
 	char of[TXN_TEXT_BYTES]; /* the txn that it refunds or undoes; or "" */
+	bool is_ambiguous; /* another order may have been printed with its txn (MD26) */
+	char other[TXN_TEXT_BYTES]; /* the txn of that order in the books; or "" */
 };
 
 /* Read an entry of this store, an issued lot, or another store's sale that HQ has granted. */

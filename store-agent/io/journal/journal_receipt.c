@@ -315,15 +315,24 @@ void journal_load_receipt(struct journal *j, uint64_t seq)
 	journal_load_lots(j, e);
 }
 
-static bool is_of_branch(struct journal *j, uint64_t ref)
+bool journal_is_txn_ambiguous(struct journal *j, const char *store, uint32_t incarnation,
+			      uint64_t seq, char *ret_other)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_BRANCH_GET);
-	bool is;
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_AMBIGUOUS_GET);
+	const char *booked_store;
 
-	journal_bind_int(st, 1, (int64_t)ref);
-	is = journal_row(j, st);
+	journal_bind_text(st, 1, store);
+	journal_bind_int(st, 2, incarnation);
+	journal_bind_int(st, 3, (int64_t)seq);
+	if (!journal_row(j, st))
+		return false;
+	booked_store = (const char *)sqlite3_column_text(st, 0);
+	if (ret_other != NULL && booked_store != NULL)
+		txn_format(booked_store, incarnation, seq, ret_other);
+	else if (ret_other != NULL)
+		ret_other[0] = '\0';
 	journal_reset(st);
-	return is;
+	return true;
 }
 
 void journal_load_refund(struct journal *j, const char *store, uint32_t incarnation, uint64_t seq,
@@ -331,6 +340,8 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 {
 	struct agent_loaded *l = &j->loaded.core;
 
+	l->is_txn_ambiguous = seq != 0 &&
+			      journal_is_txn_ambiguous(j, store, incarnation, seq, NULL);
 	if (issued_lot_is_named(store, incarnation, seq)) {
 		load_issued(j, seq);
 		return;
@@ -343,9 +354,6 @@ void journal_load_refund(struct journal *j, const char *store, uint32_t incarnat
 		return;
 	if (seq != 0 && incarnation < j->incarnation)
 		seq = history_ref(incarnation, seq);
-	l->is_txn_ambiguous = history_incarnation(seq) != 0 && is_of_branch(j, seq);
-	if (l->is_txn_ambiguous)
-		return;
 	/* The number alone could mean an order that had it before the till's numbers began to start
 	 * anew, and the customer has another one's receipt. */
 	if (seq == 0 && order_no != NULL &&
@@ -513,5 +521,25 @@ int journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g)
 	journal_bind_blob(st, 6, g->entry.data, g->entry.len);
 	journal_bind_int(st, 7, g->refunded);
 	bind_returned(st, 8, g->returned);
+	return journal_write(j, st);
+}
+
+int journal_put_ambiguous(struct journal *j, const Trib__V1__AmbiguousTxns *x)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_AMBIGUOUS_PUT);
+	int r;
+
+	journal_bind_int(st, 1, x->holder);
+	journal_bind_text(st, 2, x->store);
+	journal_bind_int(st, 3, x->incarnation);
+	journal_bind_int(st, 4, (int64_t)x->first_seq);
+	journal_bind_int(st, 5, (int64_t)x->last_seq);
+	journal_bind_text(st, 6, x->booked_store);
+	r = journal_write(j, st);
+	if (r < 0 || x->booked_store == NULL)
+		return r;
+	st = journal_statement(j, JOURNAL_FOREIGN_RENAME);
+	journal_bind_int(st, 1, holder_node(x->holder));
+	journal_bind_text(st, 2, x->booked_store);
 	return journal_write(j, st);
 }

@@ -622,8 +622,13 @@ CREATE TABLE history_entry (
   head BLOB NOT NULL CHECK (length(head) = 32)
 ) STRICT;
 
--- branch: the refs that tills were told on a wrong branch (branch.h). Other entries have them in the books.
-CREATE TABLE branch (
-  first_ref INTEGER PRIMARY KEY,
-  last_ref INTEGER NOT NULL
+-- ambiguous_txn: the txns that may name two orders, as in the message AmbiguousTxns. A holder below 0 is a wrong
+-- branch of this host (branch.h), which it knows before HQ does.
+CREATE TABLE ambiguous_txn (
+  holder INTEGER PRIMARY KEY,
+  store TEXT NOT NULL,
+  incarnation INTEGER NOT NULL,
+  first_seq INTEGER NOT NULL,
+  last_seq INTEGER NOT NULL,
+  booked_store TEXT
 ) STRICT;

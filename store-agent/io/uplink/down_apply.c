@@ -43,6 +43,15 @@ static int apply_settings(struct store *s, uint64_t seq, const Trib__V1__StoreSe
 	return journal_put(s->journal, "settings", packed, len);
 }
 
+static int apply_ambiguous(struct store *s, const Trib__V1__DownMessage *m)
+{
+	for (size_t i = 0; i < m->n_ambiguous; i++) {
+		if (journal_put_ambiguous(s->journal, m->ambiguous[i]) < 0)
+			return ERR_FULL;
+	}
+	return 0;
+}
+
 /* When the rules take effect, by our clock: HQ's clock may show another time. Mostly that is at
  * once, and 0 says so: then they also stay in force if our clock is moved backwards. */
 static int64_t effective_ms(struct store *s, const Trib__V1__DownMessage *m,
@@ -239,6 +248,8 @@ int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, str
 		return ERR_FULL;
 	switch (m->body_case) {
 	case TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS:
+		if (apply_ambiguous(s, m) < 0)
+			return ERR_FULL;
 		return apply_settings(s, seq, m->store_settings, a, ret_settings);
 	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET:
 	case TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET_IN_PARTS:

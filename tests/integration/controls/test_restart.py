@@ -477,9 +477,11 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         version = chain.publish_rules(str(rules))
         wait_until(lambda: chain.health(lost)["rules_version"] == version)
         self.lost_cards = [self.card(lost, 100) for _ in range(3)]  # its journal is longer than the new host's will be
-        self.order(lost, "sales", card_no=self.lost_cards[0], lines=[{"sku": "tea", "qty": 1000, "amount": 60}])
+        self.lost_sales = [
+            self.order(lost, "sales", card_no=self.lost_cards[0], lines=[{"sku": "tea", "qty": 1000, "amount": 60}])]
         if not has_same_number:  # the grant of this receipt names the code that the new host will have
-            self.insist(neighbour, "refunds", of={"txn": self.sell(lost, self.lost_cards[2], 40)["txn"]}, amount=30)
+            self.lost_sales.append(self.sell(lost, self.lost_cards[2], 40))
+            self.insist(neighbour, "refunds", of={"txn": self.lost_sales[1]["txn"]}, amount=30)
             self.wait_for(neighbour)
         self.wait_for(lost)
         chain.kill(chain.replace("0202"))
@@ -496,7 +498,7 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
                       f" VALUES ({node}, '0202', 1, 'default', 'Asia/Shanghai', 0, 'new')")
         chain.heal(chain.relay(1))
         chain.wait_healed(chain.relay(1))
-        new = chain._create_host("store-again", "0202", 1, chain._issue_code("0202", 1))
+        self.new = new = chain._create_host("store-again", "0202", 1, chain._issue_code("0202", 1))
         chain.heal(chain.relay(2))
 
         chain.wait_books()
@@ -515,6 +517,32 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         self.spend(self.chain.store("0201"), self.lost_cards[1], 100)
         self.prove("books_restored", "code_taken")
         self.assertEqual([self.of_card(card) for card in self.lost_cards], [70, 0, 90])
+
+    def test_a_number_that_both_hosts_have_printed_refunds_only_the_sale_that_is_confirmed(self):
+        self.chain.restart_with(self.chain.hq(), "quota_check_s = 1")
+        extra = f"0202_{self.enrol_lost_store_again(has_same_number=False)}"
+        neighbour, card = self.chain.store("0201"), self.booked_card(self.new, 100)
+        printed, sold = [sale["txn"] for sale in self.lost_sales], []
+        while printed[1] not in sold:
+            sold.append(self.sell(self.new, card, 5)["txn"])
+            self.assertLess(len(sold), 10, (printed, sold))
+        self.wait_for(self.new)
+        self.wait_ambiguous_known()
+
+        for host in self.new, neighbour:
+            for txn in printed:
+                refusal = self.order(host, "refunds", "missing_field", of={"txn": txn})
+                self.assertEqual(refusal["error"]["param"], "of.confirmed")
+        others = [self.ask(self.new, "GET", f"receipts/{txn}")[1]["other_txn"] for txn in printed]
+        self.insist(neighbour, "refunds", of={"txn": printed[1], "confirmed": True})
+        paid = [self.insist(self.new, "refunds", of={"txn": txn})["amount"] for txn in others]
+
+        self.assertEqual(others, [txn.replace("0202", extra, 1) for txn in printed])
+        self.assertEqual(paid, [30, 10])  # the neighbour had the second receipt under the old code
+        self.assertEqual(self.at_hq("GET", f"transactions/{printed[0]}")["other_txn"], others[0])
+        self.assertNotIn("ambiguous", self.at_hq("GET", f"transactions/{others[0]}"))
+        self.prove("books_restored", "code_taken")
+        self.assertEqual([self.of_card(x) for x in (*self.lost_cards, card)], [100, 100, 100, 105 - 5 * len(sold)])
 
     def test_its_hosts_do_not_disturb_a_new_host_with_the_same_number(self):
         """Each lost host is reported once."""

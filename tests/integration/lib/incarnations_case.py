@@ -71,6 +71,12 @@ class IncarnationsCase(Numbered, unittest.TestCase):
     def refund(self, host, sale, expect=201, **more):
         return self.order(host, "refunds", expect, of={"txn": sale["txn"]}, **more)
 
+    def wait_ambiguous_known(self):
+        """Wait until each active host has applied all that HQ knows of ambiguous txns (MD26)."""
+        wait_until(lambda: not self.chain.sql(
+            "SELECT 1 FROM trib.incarnation_status WHERE state = 'active' AND store > 0"
+            " AND (announced_ambiguous < trib.ambiguous_change_no() OR down_applied < down_seq)"))
+
     # The hosts
 
     def wait_for(self, host, stage="booked"):

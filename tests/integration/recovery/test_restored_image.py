@@ -19,6 +19,7 @@ class RestoredCase(ClonesCase):
     def setUpClass(cls):
         super().setUpClass()
         cls.chain.restart_with(cls.chain.hq(), "clone_quiet_s = 1")
+        cls.chain.restart_with(cls.chain.hq(), "quota_check_s = 1")
 
     def setUp(self):
         super().setUp()
@@ -99,6 +100,25 @@ class Restored(RestoredCase):
         self.sell(self.other, new, 5000)
         self.prove("journal_copied", "spent_twice", loss=400)
         self.assertEqual(self.of_card(new), 0)
+
+    def test_no_store_refunds_another_sale_by_a_number_of_the_branch(self):
+        self.restore_without_line()
+        txns = [self.top_up(self.host, self.old, 10)["txn"] for _ in range(3)]
+        self.chain.heal(self.host)
+        self.wait_incarnation(self.host, 3)
+        self.wait_incarnations(("ending", 400), ("ended", 0), ("active", 0))
+        self.wait_ambiguous_known()
+
+        for host in self.host, self.other:
+            self.refund(host, self.lost, "missing_field")
+            self.refund(host, self.common, amount=10)
+        self.order(self.other, "refunds", of={"txn": self.lost["txn"], "confirmed": True}, amount=100)
+        self.order(self.host, "refunds", of={"store": self.code, "order_no": "lost"}, amount=100)
+
+        self.assertEqual(txns[0], self.lost["txn"])
+        self.assertEqual(self.chain.sql("SELECT last_seq - first_seq, sent_seq - first_seq FROM trib.ambiguous_txn"
+                                        f" WHERE code = '{self.code}'"), [["2", "2"]])
+        self.prove("journal_copied")
 
     @pytest.mark.slow
     def test_the_branchs_second_refund_is_booked_after_the_receipt_has_moved(self):

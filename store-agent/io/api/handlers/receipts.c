@@ -413,6 +413,10 @@ static void write_receipt(struct store *s, const char *txn, const struct journal
 		answer_put_cause(entry_refund_top_up(e), w);
 	if (r->is_elsewhere)
 		writer_key_bool(w, "elsewhere", true);
+	if (r->is_ambiguous)
+		writer_key_bool(w, "ambiguous", true);
+	if (r->other[0] != '\0')
+		writer_key_string(w, "other_txn", r->other);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND && refund_credited(e->refund) > 0)
 		writer_key_int(w, "credited", refund_credited(e->refund));
 	if (entry_refund(e) != NULL && entry_refund(e)->is_not_restocked)

@@ -8,7 +8,7 @@
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
-/* Read "of", which names the receipt: {"txn"} or {"store", "order_no", "lane"?, "day"?}. */
+/* Read "of", which names the receipt: {"txn", "confirmed"?} or {"store", "order_no", "lane"?, "day"?}. */
 static void read_of(struct command_reader *r)
 {
 	static const struct body_text txn = { 1, TXN_TEXT_BYTES - 1, BODY_PRINTABLE };
@@ -26,6 +26,7 @@ static void read_of(struct command_reader *r)
 			body_refuse(&of, "txn", CODE_BAD_VALUE, "必须是此前响应中的交易号",
 				    "must be a txn of an earlier answer");
 		c->refund.store = r->of_store;
+		c->refund.is_confirmed = body_bool(&of, "confirmed", BODY_OPTIONAL, false);
 	} else {
 		c->refund.store = command_text(r, &of, "store", BODY_REQUIRED, &code);
 		if (c->refund.store != NULL && !store_code_is_valid(c->refund.store))
