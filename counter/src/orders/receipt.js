@@ -19,6 +19,7 @@ import {
   draft,
   edit,
   hasChoice,
+  isInDoubt,
   isOwn,
   isTopUp,
   open,
@@ -49,7 +50,7 @@ const isLeft = receipt =>
   (isTopUp(receipt) || receipt.refunded < receipt.amount || returnable(receipt).some(one => one.returned_qty < one.qty))
 
 const isPrintable = ({ txn, order_no: no }) => Boolean(no) && isOwn(txn)
-const mayRefund = () => isLeft(opened.receipt) && !unsettled(opened.txn)
+const mayRefund = () => isLeft(opened.receipt) && !unsettled(opened.txn) && !isInDoubt()
 const takesAmount = () => mayRefund() && ['sale', 'membership'].includes(kind())
 const hasCause = () => hasChoice() && !['sale', 'use'].includes(kind())
 const mayGoToCard = () =>
@@ -69,7 +70,16 @@ const toggleCard = () => edit({ toCard: !draft().toCard })
 const toggleStock = () => edit({ isNotRestocked: !draft().isNotRestocked })
 const toggleCause = () => edit({ cause: draft().cause === 'customer' ? 'merchant' : 'customer' })
 
+const confirmReceipt = () => (opened.isConfirmed = true)
+const openOther = () => open(opened.receipt.other_txn).catch(warn)
+
 export function receiptKeys() {
+  if (isInDoubt())
+    return {
+      F10: isPrintable(opened.receipt) && reprint,
+      F2: confirmReceipt,
+      F3: opened.receipt.other_txn && openOther,
+    }
   const last = returnable(opened.receipt).length - 1
   const move = by => () => (opened.line = Math.max(0, Math.min(last, opened.line + by)))
   const onLines = {
@@ -252,6 +262,23 @@ function Unsettled({ of }) {
   </div>`
 }
 
+function Doubt({ receipt }) {
+  const words = t(
+    '可能还有一张小票也是这个号。请先与顾客的小票核对时间和商品。',
+    "Another receipt may have this number too. First compare the time and the articles with the customer's receipt.",
+  )
+  const advice = t(
+    '如果不一致，请在售出门店按会员卡或营业日查找。',
+    'If they differ, search by card or by day in the store that sold.',
+  )
+  const other = { text: t('不是，看另一张', 'No, show the other one'), shortcut: 'F3', act: openOther }
+  return html`<footer class="stack">
+    <p class="banner limited" role="status">${words}</p>
+    <${Button} text=${t('一致，就是这一张', 'Yes, this is it')} shortcut="F2" act=${confirmReceipt} />
+    ${receipt.other_txn ? html`<${Button} ...${other} />` : html`<p class="hint">${advice}</p>`}
+  </footer>`
+}
+
 function Foot({ receipt }) {
   const quote = hasChoice() && outcome()
   const other = unsettled(receipt.txn)
@@ -299,6 +326,6 @@ export function Receipt() {
         ${lines.map((line, at) => html`<${Line} line=${line} at=${at} />`)}
       </ul>
     </div>
-    <${Foot} receipt=${receipt} />
+    <${isInDoubt() ? Doubt : Foot} receipt=${receipt} />
   </section>`
 }

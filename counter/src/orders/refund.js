@@ -39,7 +39,10 @@ export const hasChoice = () => draft().lines.length > 0 || draft().amount !== nu
 const closed = () => ({ txn: null, receipt: null, member: null, line: 0, quote: null, error: null, cancelled: null })
 
 /* What only this page knows. `line` is the one that keys change, and `cancelled` the answer to a cancel. */
-export const opened = reactive({ ...closed(), isBusy: false })
+export const opened = reactive({ ...closed(), isConfirmed: false, isBusy: false })
+
+/* Two receipts may have this number, and the cashier has not yet confirmed that the open one is the customer's. */
+export const isInDoubt = () => Boolean(opened.receipt?.ambiguous) && !opened.isConfirmed
 
 export const isOwn = txn => txn.startsWith(`${session.value.store}-`)
 
@@ -73,7 +76,7 @@ export function chosenQty({ line, qty, returned_qty: returned, net }) {
 export const returnsStocked = () => returnable(opened.receipt).some(line => line.stocked && chosenQty(line) > 0)
 
 export function edit(change) {
-  if (slot.order.phase !== 'open' || opened.isBusy || !canRefund(opened.receipt)) return
+  if (slot.order.phase !== 'open' || opened.isBusy || !canRefund(opened.receipt) || isInDoubt()) return
   Object.assign(draft(), { txn: opened.txn, ...change })
   slot.save()
 }
@@ -120,7 +123,7 @@ export function comingQty(line) {
 export function request() {
   const { txn, lines, amount, toCard, cause } = draft()
   return {
-    of: { txn },
+    of: { txn, confirmed: opened.isConfirmed || undefined },
     lines: lines.length > 0 ? lines : undefined,
     amount: amount ?? undefined,
     to: toCard ? 'stored_value' : undefined,
@@ -150,7 +153,7 @@ async function askQuote(body) {
   }
 }
 
-/* Another store's receipt is here only after a quote has fetched it. */
+/* Another store's receipt is here only after a quote has fetched it. Nobody can compare it before that. */
 async function readReceipt(txn) {
   const read = () => call('GET', `/receipts/${txn}`)
   try {
@@ -158,7 +161,7 @@ async function readReceipt(txn) {
   } catch (error) {
     if (error.code !== 'unknown_order' || isOwn(txn)) throw error
   }
-  const refused = await askQuote({ of: { txn } }).then(() => null, refusal)
+  const refused = await askQuote({ of: { txn, confirmed: true } }).then(() => null, refusal)
   return read().catch(error => Promise.reject(refused ?? error))
 }
 
@@ -180,7 +183,7 @@ export async function refresh() {
 }
 
 function show(txn) {
-  Object.assign(opened, closed(), { txn })
+  Object.assign(opened, closed(), { txn, isConfirmed: false })
   if (txn) return refresh()
 }
 
@@ -205,7 +208,7 @@ export const unsettled = txn => inProgress(txn).find(one => one.lane !== session
 let quoting = Promise.resolve()
 let quotes = 0
 
-const question = () => hasChoice() && opened.receipt?.txn === draft().txn && JSON.stringify(request())
+const question = () => hasChoice() && !isInDoubt() && opened.receipt?.txn === draft().txn && JSON.stringify(request())
 
 /* Quotes run one after another, because each may ask for an approval. */
 export function requote() {

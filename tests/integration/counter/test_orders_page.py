@@ -428,6 +428,28 @@ class OrdersPage(PageCase):
         self.dismiss("Balance\n¥4.00")
         self.assertEqual(self.receipt(txn)["refunded"], 400)
 
+    def test_a_number_that_two_hosts_have_printed_is_confirmed_before_a_refund(self):
+        """test_restart shows how HQ comes by such numbers."""
+        page, txn = self.page, self.sale(self.member())
+        seq = txn.split("-")[2]
+        self.chain.sql(f"INSERT INTO trib.ambiguous_txn VALUES (1, '0101', 1, {seq}, {seq}, {seq}, '0101_1', 1)")
+        self.chain.restart_with(self.chain.hq(), "quota_check_s = 1")
+        wait_until(lambda: self.receipt(txn).get("ambiguous"))
+
+        self.open(txn)
+        page.see("Another receipt may have this number", ".receipt footer")
+        page.look("orders-ambiguous")
+        page.scan(TEA)
+        page.press("Delete")
+        page.click("No, show the other one")
+        page.see(f"0101_1-1-{seq}", ".receipt h2")
+        self.open(txn)
+        page.press("F2", "*")
+        self.confirm("¥158.55")
+
+        self.dismiss("¥128.55")
+        self.assertEqual(self.receipt(txn)["refunded"], 15855)
+
     def test_another_store_s_services_are_refunded_before_its_goods(self):
         page, card = self.page, self.number("62005550")
         lines = [{"sku": "CUT", "qty": 1000, "amount": 5000}, {"sku": "TEA", "qty": 1000, "amount": 2000}]
