@@ -344,6 +344,10 @@ components:
           items: {$ref: '#/components/schemas/Transaction'}
           description: 'The other transactions of the receipt: its order, refunds and cancellations.'
         unseen_count: {type: integer, description: How many of these are in regions that the caller does not see.}
+        ambiguous:
+          const: true
+          description: Another order may have been printed with this `txn`, after a restore of a host or of HQ.
+        other_txn: {type: string, description: 'The `txn` that finds that order, if it is known.'}
         account: {type: string, description: Only for a caller with the right `cards`.}
         card_no_masked: {type: string, description: Likewise.}
         reason: {type: string, description: Only for a caller with the right `cards`.}

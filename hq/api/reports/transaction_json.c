@@ -310,6 +310,9 @@ json_t *transaction_receipt_json(const struct call *c, const PGresult *rows)
 	if (transaction_row_read(first, rows, 0, &own)) {
 		receipt = receipt_of(&own);
 		add_related(receipt, &own.t, rows, others);
+		if (!pg_null(rows, 0, RECEIPT_AMBIGUITY))
+			sqljson_set(receipt,
+				    json_loads(pg_text(rows, 0, RECEIPT_AMBIGUITY), 0, NULL));
 	}
 	transaction_reader_destroy(first);
 	transaction_reader_destroy(others);

@@ -118,10 +118,11 @@ JOIN trib.store s USING (store)
 WHERE store = ANY (@stores::int4[])
 
 -- name: receipt(store, incarnation, seq)
--- columns: store, incarnation, seq, bytes, code, card_no_masked
+-- columns: store, incarnation, seq, bytes, code, card_no_masked, ambiguity
 -- A transaction, and then the others of its receipt in the order of time: the sale, top-up or redemption, and all that
 -- refund or cancel it. The columns begin as those of `listed`, but `code` is null if the caller does not see that
--- store. There is no row if the caller sees no such transaction.
+-- store. There is no row if the caller sees no such transaction. `ambiguity` has further fields of the answer if
+-- another order may have been printed with this txn (MD26).
 WITH own AS MATERIALIZED (
 	SELECT e.store, e.incarnation, e.seq, e.account,
 		trib.origin_of(ARRAY[e.store, e.incarnation, e.seq], e.kind, e.bytes) AS origin
@@ -177,7 +178,16 @@ entries AS (
 )
 SELECT e.store, e.incarnation, e.seq, e.bytes,
 	(SELECT s.code FROM trib.store s WHERE s.store = e.store AND (s.store > 0 OR trib.sees_chain())),
-	(SELECT a.card_no_masked FROM trib.account a WHERE a.account = e.account)
+	(SELECT a.card_no_masked FROM trib.account a WHERE a.account = e.account),
+	(
+		SELECT jsonb_strip_nulls(jsonb_build_object(
+			'ambiguous', true, 'other_txn', a.booked_code || '-' || own.incarnation || '-' || own.seq
+		))
+		FROM trib.ambiguous_txn a
+		WHERE (a.code, a.incarnation) = (@store, own.incarnation) AND own.seq BETWEEN a.first_seq AND a.last_seq
+		ORDER BY a.booked_code
+		LIMIT 1
+	)
 FROM entries e, own
 ORDER BY (e.store, e.incarnation, e.seq) = (own.store, own.incarnation, own.seq) DESC, e.is_origin DESC, e.at, e.seq
 LIMIT 1000

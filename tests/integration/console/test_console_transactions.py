@@ -32,6 +32,18 @@ class TransactionPages(ConsoleCase):
     def expect_orders(self, *orders):
         wait_until(lambda: self.page.texts(".transactions tbody td:nth-child(5)") == list(orders), what=f"{orders}")
 
+    def test_a_number_that_two_hosts_have_printed_leads_to_both_sales(self):
+        """test_restart shows how HQ comes by such numbers. Here the other host's code is that of a real store."""
+        (seq,), = self.chain.sql("SELECT seq FROM trib.entry WHERE order_no = 'S'")
+        self.chain.sql(f"INSERT INTO trib.ambiguous_txn VALUES (1, '0101', 1, {seq}, {seq}, {seq}, '0201', 0)")
+        self.addCleanup(self.chain.sql, "DELETE FROM trib.ambiguous_txn")
+
+        self.visit("support1", f"/transactions?txn=0101-1-{seq}")
+        self.page.see("Another receipt may have this number", ".receipt .warning")
+        self.page.click("Show the other one")
+
+        wait_until(lambda: f"txn=0201-1-{seq}" in self.page.js("return location.hash"))
+
     def test_finance_filters_exports_and_opens_a_receipt(self):
         page = self.page
         self.visit("finance1", "/transactions")

@@ -5,6 +5,7 @@ import { get, load } from '../../api.js'
 import { count, local, money, signed } from '../../format.js'
 import { pieces } from '../../numbers.js'
 import { cardName } from '../../members/marks.js'
+import { receiptLink } from '../../parts/crm.js'
 import { DataTable } from '../../parts/data-table.js'
 import { storeName } from '../../parts/names.js'
 import { Part } from '../../parts/part.js'
@@ -126,6 +127,14 @@ const Related = ({ receipt: { related, unseen_count: unseen } }) => html`<div cl
   }
 </div>`
 
+const Ambiguous = ({ other }) => html`<p class="note warning">
+  ${t(
+    '可能还有一张小票也是这个号。退款前，请与顾客核对时间和商品。',
+    'Another receipt may have this number too. Before a refund, compare the time and the articles with the customer.',
+  )}${' '}
+  ${other && receiptLink(other, t('查看另一张', 'Show the other one'))}
+</p>`
+
 export const Receipt = {
   props: ['txn'],
   setup(props) {
@@ -140,6 +149,7 @@ export const Receipt = {
       html`<${Part} of=${state}>
         ${{
           default: r => html`<div class="details receipt">
+            ${r.ambiguous && html`<${Ambiguous} other=${r.other_txn} />`}
             <${Facts} rows=${facts(r)} />
             ${r.proposals.map(p => html`<${Proposal} key=${p.id} of=${p} reload=${state.reload} />`)}
             ${r.proposals.length === 0 && html`<${RefundButton} receipt=${r} reload=${state.reload} />`}
