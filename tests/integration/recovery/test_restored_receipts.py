@@ -92,9 +92,26 @@ class AfterBooksResume(Cards, RestoreCase):
         self.assertEqual(self.of_card(card), 1000)
 
     @pytest.mark.extended
-    def test_an_operator_can_give_the_region_up(self):
+    def test_an_operator_can_give_the_region_up_and_packages_wait_until_then(self):
+        publish(self.chain, {"name": "packages", "account_types": [{"name": "default"}],
+                             "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}]})
+        giver, receiver = (self.booked_card(self.b, 1) for _ in range(2))
+        bought = self.top_up(self.b, giver, 25000, package="wash")
         _, sale = self.lose_refund_without_a_trace()
 
+        def transfer(expect):
+            return self.hq(f"accounts/{self.account(giver)}/transfer", expect, into=self.account(receiver),
+                           of_txn=bought["txn"])
+
+        def cancel(card, expect):
+            self.hq(f"accounts/{self.account(card)}/packages/{bought['lot']}/cancel", expect, cause="customer",
+                    expected_amount=25000)
+
+        self.assertIn("HQ is recovering", transfer("transfer_refused")["error"]["detail"])
+        cancel(giver, "books_unverified")
         self.chain.tribctl("books", "resume", "--give-up", *REASON)
 
         self.refund_anywhere(self.b, sale)
+        transfer(200)
+        cancel(receiver, 200)
+        self.assertEqual([self.of_card(giver), self.of_card(receiver)], [1, 25001])
