@@ -21,6 +21,30 @@ LANGUAGE sql STABLE AS $$
 	WHERE account = ANY (accounts) AND unit = of_unit AND lot = coalesce(of_lot, lot)
 $$;
 
+-- Returns the txn that a payment's order has in the books. That differs from the txn that ONLINE has answered if its
+-- host then ran on an old copy of its journal (MD26). Null: the books have another member's membership under that txn,
+-- and do not have this order yet.
+CREATE OR REPLACE FUNCTION book.txn_of_payment(answered text, its_order_no text, its_account uuid)
+RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT coalesce(
+		(
+			SELECT trib.txn_name(o.store, o.incarnation, o.seq)
+			FROM trib.ambiguous_txn a
+			JOIN trib.late_order o ON o.store = trib.store_of(a.holder) AND o.order_no = its_order_no
+			WHERE (a.code, a.incarnation) = (s.code, p.incarnation)
+				AND p.seq BETWEEN a.first_seq AND a.last_seq
+				AND trib.holder_of(o.store, o.incarnation) = a.holder AND o.verb > 0
+			LIMIT 1
+		),
+		CASE WHEN m.account IS NULL OR m.account = ANY (trib.kin(its_account)) THEN answered END
+	)
+	FROM trib.position_of_txn(answered) p
+	JOIN trib.store s USING (store)
+	LEFT JOIN trib.membership m USING (store, incarnation, seq)
+	WHERE trib.sees_chain()
+$$;
+
 -- Returns, for a membership's sale: the txns of its own store's refunds that have `credited` (10) money to the card,
 -- what is left of that store credit, and all that a refund for the merchant's cause would pay: the rest of the price
 -- if a gateway has paid, and otherwise the days left. No row: the sale is not booked.

@@ -323,6 +323,19 @@ class Memberships(PaymentCase):
         self.assertIn(credit, range(1000, PRICE))
         return member, number, credit
 
+    def test_a_payment_whose_txn_is_another_member_s_refunds_only_its_own_order(self):
+        """ONLINE answers such a txn while it runs on an old copy of its journal (MD26)."""
+        other, other_number, credit = self.cancelled()
+        member, visitor = self.visit()
+        number = self.bought(visitor)
+        self.chain.sql(f"UPDATE crm.payment SET txn = (SELECT txn FROM crm.payment WHERE number = '{other_number}')"
+                       f" WHERE number = '{number}'")
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="refunded", paid_out=PRICE)
+        self.assertEqual((self.refunded(number), self.principal(other)), (PRICE, credit))
+
     def test_cr27_support_s_refund_pays_what_is_left_of_the_store_credit(self):
         member, number, credit = self.cancelled()
         self.till("/v1/sales", {"card_no": member["card_no"], "amount": 300, "pin": PIN})
