@@ -485,9 +485,21 @@ $$;
 CREATE OR REPLACE FUNCTION trib.ambiguous_change_no() RETURNS bigint LANGUAGE sql STABLE
 	RETURN (SELECT coalesce(max(change_no), 0) FROM trib.ambiguous_txn);
 
--- Records the txn that a host has printed for a late entry, if the books have the entry under another txn (MD26). Each
--- change of `sent_seq` costs a message to every store, so the range doubles when it grows. It becomes exact with the
--- incarnation's last entry.
+-- Returns a row if another order may have been printed with this txn (MD26), with that order's txn if it is known.
+CREATE OR REPLACE FUNCTION trib.ambiguity(store_code text, incarnation_no integer, seq bigint)
+RETURNS TABLE (other_txn text)
+LANGUAGE sql STABLE AS $$
+	SELECT booked_code || '-' || incarnation_no || '-' || seq
+	FROM trib.ambiguous_txn
+	WHERE (code, incarnation) = (store_code, incarnation_no) AND seq BETWEEN first_seq AND last_seq
+	ORDER BY booked_code
+	LIMIT 1
+$$;
+
+-- Records the txn that a fenced host has printed for an entry, if the books have the entry under another txn (MD26).
+-- The entry may be in quarantine, but not malformed. The range begins where the incarnation's first entry was, because
+-- the calls need not come in order. Each change of `sent_seq` costs a message to every store, so the range doubles when
+-- it grows. It becomes exact with the incarnation's last entry.
 CREATE OR REPLACE FUNCTION trib.note_printed_txn(e trib.entry) RETURNS void LANGUAGE sql AS $$
 	-- Field 5 of a certificate is the store's code, and field 20 of an entry is `late_of`.
 	WITH printed AS (
@@ -498,13 +510,14 @@ CREATE OR REPLACE FUNCTION trib.note_printed_txn(e trib.entry) RETURNS void LANG
 		FROM trib.incarnation i
 		JOIN trib.store s USING (store)
 		CROSS JOIN trib.field_of(e.bytes, 20) late_of
-		WHERE (i.store, i.incarnation) = (e.store, e.incarnation) AND e.order_no IS NOT NULL
+		WHERE (i.store, i.incarnation) = (e.store, e.incarnation) AND i.state <> 'active'
+			AND e.order_no IS NOT NULL
 	)
 	INSERT INTO trib.ambiguous_txn AS a (
 		holder, code, incarnation, first_seq, last_seq, sent_seq, booked_code, change_no
 	)
-	SELECT trib.holder_of(e.store, e.incarnation), code, incarnation, seq, seq, seq, booked_code,
-		trib.ambiguous_change_no() + 1
+	SELECT trib.holder_of(e.store, e.incarnation), code, incarnation, greatest(seq - e.seq + 1, 1), seq, seq,
+		booked_code, trib.ambiguous_change_no() + 1
 	FROM printed
 	WHERE code IS DISTINCT FROM booked_code
 	ON CONFLICT (holder) DO UPDATE

@@ -180,13 +180,8 @@ SELECT e.store, e.incarnation, e.seq, e.bytes,
 	(SELECT s.code FROM trib.store s WHERE s.store = e.store AND (s.store > 0 OR trib.sees_chain())),
 	(SELECT a.card_no_masked FROM trib.account a WHERE a.account = e.account),
 	(
-		SELECT jsonb_strip_nulls(jsonb_build_object(
-			'ambiguous', true, 'other_txn', a.booked_code || '-' || own.incarnation || '-' || own.seq
-		))
-		FROM trib.ambiguous_txn a
-		WHERE (a.code, a.incarnation) = (@store, own.incarnation) AND own.seq BETWEEN a.first_seq AND a.last_seq
-		ORDER BY a.booked_code
-		LIMIT 1
+		SELECT jsonb_strip_nulls(jsonb_build_object('ambiguous', true, 'other_txn', other_txn))
+		FROM trib.ambiguity(@store, own.incarnation, own.seq)
 	)
 FROM entries e, own
 ORDER BY (e.store, e.incarnation, e.seq) = (own.store, own.incarnation, own.seq) DESC, e.is_origin DESC, e.at, e.seq

@@ -710,7 +710,11 @@ WITH q AS (
 	SELECT *
 	FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @accounts::uuid[], @walk_ins::uuid[],
 		@reasons::text[], @details::text[])
-	RETURNING *, trib.make_room(quarantine)
+	RETURNING *, trib.make_room(quarantine),
+		CASE WHEN reason <> 'malformed' THEN (
+			SELECT trib.note_printed_txn(e)
+			FROM trib.entry_at(quarantine.store, quarantine.incarnation, quarantine.seq) e
+		) END
 )
 INSERT INTO trib.exception (kind, store, account, walk_in, evidence)
 SELECT 'quarantined', store, account, walk_in,
