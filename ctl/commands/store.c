@@ -317,9 +317,10 @@ static int store_refund(struct ctl *ctl, const struct args *args)
 {
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/refund-claims",
-			   json_pack("{s:s, s:s*, s:s}", "txn", args->positions[0], "cause",
+			   json_pack("{s:s, s:s*, s:s, s:b}", "txn", args->positions[0], "cause",
 				     args_value(args, "cause"), "reason",
-				     args_value(args, "reason")),
+				     args_value(args, "reason"), "confirmed",
+				     args_has(args, "yes")),
 			   &answer);
 
 	if (r == EXIT_OK)
@@ -648,6 +649,8 @@ const struct command store_commands[] = {
 	  .positions = { { "TXN", true } },
 	  .options = { { "cause", "CAUSE", false, "customer (default for ONLINE) or merchant",
 			 "退款原因：customer（顾客，ONLINE 的默认值）或 merchant（商家）" },
+		       { "yes", NULL, false, "confirm a TXN that two receipts may have",
+			 "交易号可能重复时，确认就是这一笔" },
 		       REASON },
 	  .en = "Propose to refund a top-up of a closed store or of ONLINE",
 	  .zh = "登记已停业门店或线上商城的充值退款，待双人审批" },

@@ -113,6 +113,11 @@ paths:
                   type: string
                   enum: [customer, merchant]
                   description: By default `merchant` for a closed store, and `customer` for ONLINE.
+                confirmed:
+                  type: boolean
+                  description: >-
+                    The user has compared the transaction with the customer's receipt. Without that, an `ambiguous`
+                    one is refused with 409 `txn_ambiguous`.
               additionalProperties: false
       responses:
         '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Claim'}}}}

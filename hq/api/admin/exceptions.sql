@@ -80,11 +80,13 @@ SELECT {REPAIR_COLUMNS}, {EXCEPTION} || jsonb_strip_nulls(jsonb_build_object(
 LEFT JOIN trib.proposal p ON {IS_ITS_PROPOSAL} AND {IS_OPEN}
 WHERE e.id = @id::int8;
 
--- name: claim_refund(store, incarnation, seq, cause, reason)
+-- name: claim_refund(store, incarnation, seq, cause, reason, confirmed)
 -- Opens an exception for the refund of a top-up or store credit whose store pays nothing out, and returns its id. A
 -- repeated request gets the exception that it has opened. It is an error if the entry is neither, or is not booked.
--- No store pays out a transferred package either; that claim is its receiver's.
-WITH t AS (
+-- No store pays out a transferred package either; that claim is its receiver's. An ambiguous txn must be confirmed.
+WITH doubt AS (
+	SELECT FROM trib.ambiguity(@store, @incarnation::int4, @seq::int8) WHERE @confirmed::bool IS NOT TRUE
+), t AS (
 	SELECT j.*, p.paid, receiver,
 		CASE WHEN is_by_bank THEN 'bank_card' ELSE p.tender END AS tender, -- as pay_back.c chooses
 		CASE WHEN NOT is_by_bank THEN p.payment_ref END AS payment_ref,
@@ -109,7 +111,7 @@ WITH t AS (
 			) x
 		) p
 	WHERE s.code = @store AND (NOT trib.pays_out(s) OR receiver IS NOT NULL)
-		AND p.paid > 0
+		AND p.paid > 0 AND NOT EXISTS (TABLE doubt)
 		AND NOT EXISTS (
 			SELECT
 			FROM trib.quarantine q
@@ -132,5 +134,6 @@ WITH t AS (
 	WHERE NOT EXISTS (SELECT FROM o)
 	RETURNING id
 )
-SELECT json_build_object('exception', min(id)), CASE count(*) WHEN 0 THEN 'no_closed_top_up' END AS error
+SELECT json_build_object('exception', min(id)),
+	CASE WHEN EXISTS (TABLE doubt) THEN 'txn_ambiguous' WHEN count(*) = 0 THEN 'no_closed_top_up' END AS error
 FROM (SELECT id FROM o UNION ALL SELECT id FROM i) claimed;
