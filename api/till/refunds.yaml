@@ -485,8 +485,8 @@ components:
         confirmed:
           type: boolean
           description: >-
-            The cashier has compared the order that this `txn` finds with the customer's receipt. Needed only if the
-            order is `ambiguous`; otherwise the answer is `missing_field`.
+            The cashier has compared the order that this `txn` finds with the customer's receipt. Without that, the
+            refund of an `ambiguous` order is refused with `missing_field`. A quote does not need it.
       additionalProperties: false
 
     OfOrder:

@@ -236,13 +236,13 @@ enum code agent_refund(const struct agent_case *x)
 
 	if (issued_lot_is_named(c->refund.store, c->refund.incarnation, c->refund.seq))
 		return refund_issued_lot(x);
-	/* ONLINE has its txns from the books, not from a printed receipt. */
-	if (l->is_txn_ambiguous && !c->refund.is_confirmed && !c->is_for_online) {
+	/* A quote fetches the receipt that the cashier must compare. trib-crm has its txns from the books. */
+	if (l->is_txn_ambiguous && !c->refund.is_confirmed && !c->is_quote && !c->is_for_online) {
 		facts->param = "of.confirmed";
 		facts->detail = DETAIL(
-			"可能有两张小票是这个交易号。请先核对订单再确认，或改用订单号",
-			"two receipts may have that txn: compare the order and confirm it, or name it "
-			"by its order number");
+			"可能有两张小票是这个交易号。请先与顾客的小票核对，再确认",
+			"two receipts may have that txn: compare the order with the customer's receipt, "
+			"and confirm it");
 		return CODE_MISSING_FIELD;
 	}
 	if (l->is_receipt_vague) {

@@ -435,6 +435,9 @@ components:
             code: {const: unknown_order}
             message: {$ref: '#/components/schemas/Message'}
             retryable: {const: false}
+            other_txn:
+              $ref: '#/components/schemas/Txn'
+              description: 'Of a receipt: an earlier host may have printed this number, and that order has this `txn`.'
             trace_id: {$ref: '#/components/schemas/TraceId'}
 
     ErrorNotFound:

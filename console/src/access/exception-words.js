@@ -62,11 +62,11 @@ const ADVICE = {
   ],
   code_taken: [
     '原主机的交易已记在这个临时门店名下，该主机不再营业。请让它保持联网，直到流水传完；然后关闭这个临时门店，把会员转入下方所示的门店。' +
-      '新旧主机的小票号会重复；按这样的小票号退款前，收银台会请店员先核对是哪一张。',
+      '新旧主机的小票号会重复；按这样的小票号退款前，收银台会请店员先核对是哪一张。在管理后台查原主机的小票，要把开头的门店编号换成临时门店的编号。',
     'The earlier host’s trade is booked under this extra store, and that host sells no more. Keep it online until it ' +
       'has sent all its entries. Then close the extra store, and give its members to the store below. Both hosts ' +
       'have printed the same receipt numbers. Before a refund by such a number, the counter asks staff to ' +
-      'confirm which receipt it is.',
+      'confirm which receipt it is. In the console, begin the earlier host’s numbers with the extra store’s code.',
   ],
   enrolled_twice: [
     '总部只接纳后入网的主机，原主机的交易没有入账。请停用原主机并保留它的磁盘，对照小票补录其上的开卡、充值和消费，并告知财务。',

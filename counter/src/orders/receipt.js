@@ -71,7 +71,7 @@ const toggleStock = () => edit({ isNotRestocked: !draft().isNotRestocked })
 const toggleCause = () => edit({ cause: draft().cause === 'customer' ? 'merchant' : 'customer' })
 
 const confirmReceipt = () => (opened.isConfirmed = true)
-const openOther = () => open(opened.receipt.other_txn).catch(warn)
+const openOther = () => open((opened.receipt ?? opened.error).other_txn).catch(warn)
 
 export function receiptKeys() {
   if (isInDoubt())
@@ -264,8 +264,8 @@ function Unsettled({ of }) {
 
 function Doubt({ receipt }) {
   const words = t(
-    '可能还有一张小票也是这个号。请先与顾客的小票核对时间和商品。',
-    "Another receipt may have this number too. First compare the time and the articles with the customer's receipt.",
+    '可能还有一张小票也是这个号。请先与顾客的小票核对时间、金额和商品。',
+    "Another receipt may have this number too. First compare time, amount and articles with the customer's.",
   )
   const advice = t(
     '如果不一致，请在售出门店按会员卡或营业日查找。',
@@ -304,9 +304,11 @@ function Foot({ receipt }) {
 function Missing() {
   if (!opened.txn)
     return html`<p class="empty">${t('选择一单，或扫小票、会员卡。', "Choose an order, or scan a receipt or a member's card.")}</p>`
+  const other = t('在原主机的小票中查找', "Search the earlier host's receipts")
   return html`<div class="empty stack" aria-busy=${!opened.error}>
     <h2>${opened.txn}</h2>
     <${Refusal} of=${opened.error} />
+    ${opened.error?.other_txn && html`<${Button} text=${other} act=${openOther} />`}
     <${Button} text=${t('返回', 'Back')} shortcut="Esc" act=${close} />
   </div>`
 }

@@ -153,7 +153,7 @@ async function askQuote(body) {
   }
 }
 
-/* Another store's receipt is here only after a quote has fetched it. Nobody can compare it before that. */
+/* Another store's receipt is here only after a quote has fetched it. */
 async function readReceipt(txn) {
   const read = () => call('GET', `/receipts/${txn}`)
   try {
@@ -161,8 +161,8 @@ async function readReceipt(txn) {
   } catch (error) {
     if (error.code !== 'unknown_order' || isOwn(txn)) throw error
   }
-  const refused = await askQuote({ of: { txn, confirmed: true } }).then(() => null, refusal)
-  return read().catch(error => Promise.reject(refused ?? error))
+  const refused = await askQuote({ of: { txn } }).then(() => null, refusal)
+  return read().catch(error => Promise.reject(refused ? { ...refused, other_txn: error.other_txn } : error))
 }
 
 let reads = 0

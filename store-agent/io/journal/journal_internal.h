@@ -259,7 +259,7 @@
 	X(FOREIGN_PUT, "INSERT INTO foreign_receipt (store, node, incarnation, seq, order_no, "    \
 		       "entry, refunded, returned) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) "       \
 		       "ON CONFLICT (node, incarnation, seq) DO UPDATE "                           \
-		       "SET entry = ?6, refunded = ?7, returned = ?8, is_away = 0")                \
+		       "SET store = ?1, entry = ?6, refunded = ?7, returned = ?8, is_away = 0")    \
 	X(FOREIGN_SET, "UPDATE foreign_receipt SET refunded = ?2, is_away = ?3, returned = ?4 "    \
 		       "WHERE no = ?1")                                                            \
 	X(FOREIGN_RENAME, "UPDATE foreign_receipt SET store = ?2 WHERE node = ?1")                 \

@@ -94,6 +94,7 @@ void journal_read_receipt(struct journal *j, const char *store, uint32_t incarna
 	bool is_own = strcmp(store, j->store) == 0;
 
 	*ret = (struct journal_receipt){ 0 };
+	ret->is_ambiguous = journal_is_txn_ambiguous(j, store, incarnation, seq, ret->other);
 	if (is_own && journal_own_entry(j, incarnation, seq) == NULL)
 		return;
 	memset(&j->loaded, 0, sizeof(j->loaded));
@@ -105,7 +106,6 @@ void journal_read_receipt(struct journal *j, const char *store, uint32_t incarna
 				  .refunded = l->receipt_refunded,
 				  .returned = l->receipt_returned };
 	ret->is_elsewhere = l->is_receipt_away;
-	ret->is_ambiguous = journal_is_txn_ambiguous(j, store, incarnation, seq, ret->other);
 	if (ret->receipt.entry != NULL)
 		name_undone(j, ret->receipt.entry, ret->of);
 }

@@ -523,11 +523,12 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         extra = f"0202_{self.enrol_lost_store_again(has_same_number=False)}"
         neighbour, card = self.chain.store("0201"), self.booked_card(self.new, 100)
         printed, sold = [sale["txn"] for sale in self.lost_sales], []
+        self.wait_ambiguous_known()
+        unsold = self.ask(self.new, "GET", f"receipts/{printed[1]}")[1]["error"]
         while printed[1] not in sold:
             sold.append(self.sell(self.new, card, 5)["txn"])
             self.assertLess(len(sold), 10, (printed, sold))
         self.wait_for(self.new)
-        self.wait_ambiguous_known()
 
         for host in self.new, neighbour:
             for txn in printed:
@@ -538,6 +539,7 @@ class StoreNewerThanTheSnapshot(Cards, RestoreCase):
         paid = [self.insist(self.new, "refunds", of={"txn": txn})["amount"] for txn in others]
 
         self.assertEqual(others, [txn.replace("0202", extra, 1) for txn in printed])
+        self.assertEqual((unsold["code"], unsold["other_txn"]), ("unknown_order", others[1]))
         self.assertEqual(paid, [30, 10])  # the neighbour had the second receipt under the old code
         self.assertEqual(self.at_hq("GET", f"transactions/{printed[0]}")["other_txn"], others[0])
         self.assertNotIn("ambiguous", self.at_hq("GET", f"transactions/{others[0]}"))

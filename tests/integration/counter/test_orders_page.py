@@ -431,11 +431,15 @@ class OrdersPage(PageCase):
     def test_a_number_that_two_hosts_have_printed_is_confirmed_before_a_refund(self):
         """test_restart shows how HQ comes by such numbers."""
         page, txn = self.page, self.sale(self.member())
-        seq = txn.split("-")[2]
-        self.chain.sql(f"INSERT INTO trib.ambiguous_txn VALUES (1, '0101', 1, {seq}, {seq}, {seq}, '0101_1', 1)")
+        seq = int(txn.split("-")[2])
+        self.chain.sql(f"INSERT INTO trib.ambiguous_txn VALUES (1, '0101', 1, {seq}, {seq}, {seq}, '0101_1', 1),"
+                       " (2, '0102', 1, 900, 900, 900, '0102_1', 2)")
         self.chain.restart_with(self.chain.hq(), "quota_check_s = 1")
         wait_until(lambda: self.receipt(txn).get("ambiguous"))
 
+        page.scan("0102-1-900")
+        page.click("Search the earlier host's receipts")
+        page.see("0102_1-1-900", ".receipt h2")
         self.open(txn)
         page.see("Another receipt may have this number", ".receipt footer")
         page.look("orders-ambiguous")

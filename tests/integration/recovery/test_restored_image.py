@@ -9,6 +9,7 @@ import outputs
 from approvers import Approvers
 from clones_case import ClonesCase
 from harness import http, wait_until
+from incarnations_case import REASON
 from tier_rules import RULES, TEA, publish
 
 
@@ -103,7 +104,7 @@ class Restored(RestoredCase):
 
     def test_no_store_refunds_another_sale_by_a_number_of_the_branch(self):
         self.restore_without_line()
-        txns = [self.top_up(self.host, self.old, 10)["txn"] for _ in range(3)]
+        txns = [self.top_up(self.host, self.old, 10, order_no=f"wrong{n}")["txn"] for n in range(3)]
         self.chain.heal(self.host)
         self.wait_incarnation(self.host, 3)
         self.wait_incarnations(("ending", 400), ("ended", 0), ("active", 0))
@@ -112,12 +113,17 @@ class Restored(RestoredCase):
         for host in self.host, self.other:
             self.refund(host, self.lost, "missing_field")
             self.refund(host, self.common, amount=10)
+        for words, options in ("Two receipts may have this txn", ()), ("no booked top-up", ("--yes",)):
+            self.assertIn(words, self.chain.tribctl_status("store", "refund", txns[0], *options, *REASON)[1])
         self.order(self.other, "refunds", of={"txn": self.lost["txn"], "confirmed": True}, amount=100)
         self.order(self.host, "refunds", of={"store": self.code, "order_no": "lost"}, amount=100)
 
         self.assertEqual(txns[0], self.lost["txn"])
         self.assertEqual(self.chain.sql("SELECT last_seq - first_seq, sent_seq - first_seq FROM trib.ambiguous_txn"
                                         f" WHERE code = '{self.code}'"), [["2", "2"]])
+        self.assertEqual(self.chain.sql(f"SELECT book.txn_of_payment('{txns[0]}', no, NULL)"
+                                        " FROM unnest('{wrong0, lost}'::text[]) no"),
+                         [[f"{self.code}-2-1"], [txns[0]]])
         self.prove("journal_copied")
 
     @pytest.mark.slow
@@ -157,6 +163,8 @@ class Restored(RestoredCase):
         self.sell(self.host, self.old, 5000)
         self.chain.heal(self.host)
         self.wait_incarnation(self.host, 3)
+        self.wait_ambiguous_known()
+        self.refund(self.other, self.lost, "missing_field")  # the sale in quarantine was printed with its txn
         Approvers(self.chain).write_off(
             self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'")[0][0])
         self.prove("journal_copied", "quarantined", loss=4600)

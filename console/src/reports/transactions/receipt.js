@@ -129,8 +129,8 @@ const Related = ({ receipt: { related, unseen_count: unseen } }) => html`<div cl
 
 const Ambiguous = ({ other }) => html`<p class="note warning">
   ${t(
-    '可能还有一张小票也是这个号。退款前，请与顾客核对时间和商品。',
-    'Another receipt may have this number too. Before a refund, compare the time and the articles with the customer.',
+    '可能还有一张小票也是这个号。退款前，请与顾客核对时间、金额和商品。',
+    'Another receipt may have this number too. Before a refund, compare time, amount and articles with the customer.',
   )}${' '}
   ${other && receiptLink(other, t('查看另一张', 'Show the other one'))}
 </p>`

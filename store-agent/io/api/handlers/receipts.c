@@ -445,7 +445,8 @@ void handle_receipt(struct call *call)
 	}
 	journal_read_receipt(s->journal, store, incarnation, seq, &r);
 	if (r.receipt.entry == NULL || verb_of(r.receipt.entry) == 0) {
-		answer_error(s, call->http, CODE_UNKNOWN_ORDER, NULL, NULL);
+		answer_error(s, call->http, CODE_UNKNOWN_ORDER, NULL,
+			     r.other[0] != '\0' ? json_pack("{s:s}", "other_txn", r.other) : NULL);
 		return;
 	}
 	write_receipt(s, txn, &r, &s->api->text);
