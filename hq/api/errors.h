@@ -218,9 +218,9 @@ struct http_request;
 	  "这不是已停业门店或线上商城已入账的充值或退到卡上的钱。营业中的门店请自行退款。", \
 	  "This is no booked top-up or store credit of a closed store or of ONLINE. Any other store refunds its own.") \
 	X(HQ_ERROR_TXN_AMBIGUOUS, 409, "txn_ambiguous", \
-	  "可能有两张小票是这个交易号。请在“交易明细”中与顾客的小票核对，再确认提交。", \
+	  "可能有两张小票是这个交易号。请在“交易明细”中与顾客的小票核对，一致时加上 --yes 重新提交。", \
 	  "Two receipts may have this txn. Under Transactions, compare it with the customer's receipt, and " \
-	  "then confirm it.") \
+	  "if they agree, add --yes.") \
 	/* Support's refund of a sale */ \
 	X(HQ_ERROR_NO_SALE, 409, "no_sale", \
 	  "这里只能退消费。充值请在收款门店退，次卡请在会员页面退。", \

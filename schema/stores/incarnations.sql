@@ -501,7 +501,7 @@ $$;
 -- the calls need not come in order. Each change of `sent_seq` costs a message to every store, so the range doubles when
 -- it grows. It becomes exact with the incarnation's last entry.
 CREATE OR REPLACE FUNCTION trib.note_printed_txn(e trib.entry) RETURNS void LANGUAGE sql AS $$
-	-- Field 5 of a certificate is the store's code, and field 20 of an entry is `late_of`.
+	-- A certificate has the store's code (5) and `branch_of` (13). Field 20 of an entry is `late_of`.
 	WITH printed AS (
 		SELECT convert_from(trib.field_of(trib.field_of(i.certificate, 1), 5), 'UTF8') AS code,
 			coalesce(trib.number_of(trib.field_of(late_of, 1)), e.incarnation) AS incarnation,
@@ -512,6 +512,8 @@ CREATE OR REPLACE FUNCTION trib.note_printed_txn(e trib.entry) RETURNS void LANG
 		CROSS JOIN trib.field_of(e.bytes, 20) late_of
 		WHERE (i.store, i.incarnation) = (e.store, e.incarnation) AND i.state <> 'active'
 			AND e.order_no IS NOT NULL
+			AND (late_of IS NULL
+				OR trib.int_of(late_of, 1) = trib.int_of(trib.field_of(i.certificate, 1), 13))
 	)
 	INSERT INTO trib.ambiguous_txn AS a (
 		holder, code, incarnation, first_seq, last_seq, sent_seq, booked_code, change_no
