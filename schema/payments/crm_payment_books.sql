@@ -24,22 +24,23 @@ $$;
 -- Returns the txn that a payment's order has in the books. That differs from the txn that ONLINE has answered if its
 -- host then ran on an old copy of its journal (MD26). Null: the books have another member's membership under that txn,
 -- and do not have this order yet.
-CREATE OR REPLACE FUNCTION book.txn_of_payment(answered text, its_order_no text, its_account uuid)
+CREATE OR REPLACE FUNCTION book.txn_of_payment(payment crm.payment)
 RETURNS text
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 	SELECT coalesce(
 		(
 			SELECT trib.txn_name(o.store, o.incarnation, o.seq)
 			FROM trib.ambiguous_txn a
-			JOIN trib.late_order o ON o.store = trib.store_of(a.holder) AND o.order_no = its_order_no
+			JOIN trib.late_order o ON o.store = trib.store_of(a.holder)
+				AND o.order_no = coalesce(payment.order_no, payment.number)
 			WHERE (a.code, a.incarnation) = (s.code, p.incarnation)
 				AND p.seq BETWEEN a.first_seq AND a.last_seq
 				AND trib.holder_of(o.store, o.incarnation) = a.holder AND o.verb > 0
 			LIMIT 1
 		),
-		CASE WHEN m.account IS NULL OR m.account = ANY (trib.kin(its_account)) THEN answered END
+		CASE WHEN m.account IS NULL OR m.account = ANY (trib.kin(payment.account)) THEN payment.txn END
 	)
-	FROM trib.position_of_txn(answered) p
+	FROM trib.position_of_txn(payment.txn) p
 	JOIN trib.store s USING (store)
 	LEFT JOIN trib.membership m USING (store, incarnation, seq)
 	WHERE trib.sees_chain()
@@ -79,7 +80,7 @@ $$;
 --
 -- A top-up has its `gives` (4) with their `points` (3), and the `tier` (7) before it. A sale has its `points_earned`
 -- (6), and the `tier` (8) that priced it. Bit 62 marks a credit lot, into which a package's cancellation pays.
-CREATE OR REPLACE FUNCTION book.is_unused(txn text, today date)
+CREATE OR REPLACE FUNCTION book.is_unused(payment crm.payment, today date)
 RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 DECLARE
@@ -97,8 +98,9 @@ BEGIN
 		trib.field_of(e.bytes, trib.kind_no('top_up')) AS top_up,
 		trib.field_of(e.bytes, trib.kind_no('sale')) AS sale
 	INTO o
-	FROM trib.position_of_txn(txn) p
-	CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e;
+	FROM trib.position_of_txn(book.txn_of_payment(payment)) p
+	CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e
+	WHERE e.order_no = coalesce(payment.order_no, payment.number);
 	IF NOT FOUND OR NOT trib.sees_chain() THEN
 		RETURN NULL;
 	END IF;

@@ -50,10 +50,7 @@ RETURNS SETOF crm.payment
 LANGUAGE sql AS $$
 	UPDATE crm.payment p
 	SET state = 'refunding', step = 'refund', due_at = at, waits_since = at, refunded_by = who, cause = its_cause,
-		credits = (
-			SELECT c.credits
-			FROM book.membership_credits(book.txn_of_payment(p.txn, p.order_no, p.account), true) c
-		),
+		credits = (SELECT c.credits FROM book.membership_credits(book.txn_of_payment(p), true) c),
 		reason = NULL, refunds = refunds + 1
 	WHERE number = its_number AND state = 'credited'
 	RETURNING *
@@ -76,9 +73,7 @@ CREATE OR REPLACE FUNCTION crm.own_refund_obstacle(p crm.payment, at timestamptz
 		WHEN book.is_closed(p.account)
 			OR book.member_page(book.remaining_account(p.account), at::date)->>'is_blocked' = 'true'
 			THEN 'blocked'
-		ELSE CASE book.is_unused(book.txn_of_payment(p.txn, p.order_no, p.account), at::date)
-			WHEN true THEN NULL WHEN false THEN 'used' ELSE 'unbooked'
-		END
+		ELSE CASE book.is_unused(p, at::date) WHEN true THEN NULL WHEN false THEN 'used' ELSE 'unbooked' END
 	END
 $$;
 

@@ -30,9 +30,7 @@ json_build_object(
 	'is_refunded_by_member', p.cause IS NOT NULL AND p.refunded_by IS NULL,
 	'membership', (
 		SELECT json_build_object('store_credit', c.store_credit, 'merchant_refund', c.merchant_refund)
-		FROM book.membership_credits(
-			book.txn_of_payment(p.txn, p.order_no, p.account), p.gateway <> 'stored_value'
-		) c
+		FROM book.membership_credits(book.txn_of_payment(p), p.gateway <> 'stored_value') c
 		WHERE p.plan IS NOT NULL AND p.state = 'credited'
 	)
 )

@@ -336,6 +336,21 @@ class Memberships(PaymentCase):
         self.wait_payment(number, state="refunded", paid_out=PRICE)
         self.assertEqual((self.refunded(number), self.principal(other)), (PRICE, credit))
 
+    def test_a_payment_whose_order_has_got_another_txn_refunds_its_store_credit(self):
+        """The rows are those that the booking of a rewritten branch leaves; test_restored_image shows that."""
+        member, number, _ = self.cancelled()
+        self.addCleanup(self.chain.sql, "DELETE FROM trib.ambiguous_txn; DELETE FROM trib.late_order")
+        self.chain.sql(
+            "INSERT INTO trib.late_order SELECT e.store, number, 2, e.incarnation, e.seq"
+            f" FROM crm.payment, trib.position_of_txn(txn) e WHERE number = '{number}';"
+            "INSERT INTO trib.ambiguous_txn SELECT store, 'ONLINE', 1, 9000, 9000, 9000, NULL, 0 FROM trib.late_order;"
+            f"UPDATE crm.payment SET txn = 'ONLINE-1-9000' WHERE number = '{number}'")
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="refunded")
+        self.assertEqual((self.refunded(number), self.principal(member)), (PRICE, 0))
+
     def test_cr27_support_s_refund_pays_what_is_left_of_the_store_credit(self):
         member, number, credit = self.cancelled()
         self.till("/v1/sales", {"card_no": member["card_no"], "amount": 300, "pin": PIN})

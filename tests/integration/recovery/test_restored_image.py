@@ -1,6 +1,7 @@
 """A host's disk is restored from an older image. The host continues by itself as the next incarnation."""
 
 import contextlib
+import json
 import os
 
 import pytest
@@ -121,9 +122,9 @@ class Restored(RestoredCase):
         self.assertEqual(txns[0], self.lost["txn"])
         self.assertEqual(self.chain.sql("SELECT last_seq - first_seq, sent_seq - first_seq FROM trib.ambiguous_txn"
                                         f" WHERE code = '{self.code}'"), [["2", "2"]])
-        self.assertEqual(self.chain.sql(f"SELECT book.txn_of_payment('{txns[0]}', no, NULL)"
-                                        " FROM unnest('{wrong0, lost}'::text[]) no"),
-                         [[f"{self.code}-2-1"], [txns[0]]])
+        for number, booked in ("wrong0", f"{self.code}-2-1"), ("lost", txns[0]):
+            payment = f"json_populate_record(NULL::crm.payment, '{json.dumps({'number': number, 'txn': txns[0]})}')"
+            self.assertEqual(self.chain.sql(f"SELECT book.txn_of_payment({payment})"), [[booked]])
         self.prove("journal_copied")
 
     @pytest.mark.slow

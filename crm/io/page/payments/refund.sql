@@ -4,9 +4,9 @@ p.number = @number AND p.account = ANY ((SELECT book.kin(@account::uuid))::uuid[
 
 -- name: find_payment(account, txn)
 SELECT number
-FROM crm.payment
-WHERE account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND txn = @txn AND state = 'credited'
-	AND gateway <> 'stored_value'
+FROM crm.payment p
+WHERE account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND state = 'credited' AND gateway <> 'stored_value'
+	AND book.txn_of_payment(p) = @txn
 
 -- name: show_refund(account, number, now)
 -- No row: the member has no such payment that is credited.
