@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "common/core/till/catalog.h"
+#include "common/io/date.h"
 #include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "ctl/input.h"
@@ -222,6 +223,13 @@ static json_t *articles_of(const struct catalog *c)
 			a->is_service ? json_true() : NULL));
 
 		(void)json_object_set_new(row, "member_price_yuan", yuan_of(a->member_price));
+		if (a->next_day != 0) {
+			char from[DATE_TEXT_BYTES];
+
+			date_format(a->next_day, from);
+			(void)json_object_set_new(row, "next_price_yuan", yuan_of(a->next_price));
+			(void)json_object_set_new(row, "next_from", json_string(from));
+		}
 		if (a->first_count != ARTICLE_NO_AMOUNT)
 			(void)json_object_set_new(row, "first_count",
 						  json_sprintf("%.9g",

@@ -144,28 +144,30 @@ static enum code find_on_sale(const struct till_context *t, const char *sku, boo
 static enum code fill_line(const struct till_context *t, struct sale_line *l,
 			   struct till_facts *facts)
 {
-	const struct article *article;
+	const struct article *row;
+	struct article article;
 	enum code c;
 
 	if (l->sku == NULL || !money_is_amount(l->qty_milli, 1) || l->amount > AMOUNT_MAX)
 		return CODE_BAD_VALUE;
-	c = find_on_sale(t, l->sku, l->is_off_sale_here, &article, facts);
+	c = find_on_sale(t, l->sku, l->is_off_sale_here, &row, facts);
 	if (c != CODE_OK)
 		return c;
-	if (article->unit_grams == 0 && l->qty_milli % SOLD_PIECE != 0)
+	article = article_on(row, t->today);
+	if (article.unit_grams == 0 && l->qty_milli % SOLD_PIECE != 0)
 		return refuse(facts, CODE_BAD_VALUE, ARTICLE_NOT_WEIGHED);
-	l->category = article->category;
-	if (article->price == ARTICLE_NO_AMOUNT)
+	l->category = article.category;
+	if (article.price == ARTICLE_NO_AMOUNT)
 		return l->amount == ARTICLE_NO_AMOUNT ?
 			       refuse(facts, CODE_MISSING_FIELD, ARTICLE_NO_PRICE) :
 			       CODE_OK;
 	/* A price has at most 9 digits, so the result fits. */
-	l->catalog_amount = mul_div_half_up(article->price, l->qty_milli, SOLD_PIECE);
+	l->catalog_amount = mul_div_half_up(article.price, l->qty_milli, SOLD_PIECE);
 	l->has_catalog_amount = true;
 	if (l->amount == ARTICLE_NO_AMOUNT)
 		l->amount = l->catalog_amount;
 	else if (l->label != NULL &&
-		 scale_label_is_rounding(article, l->amount - l->catalog_amount))
+		 scale_label_is_rounding(&article, l->amount - l->catalog_amount))
 		l->catalog_amount = l->amount;
 	return l->catalog_amount <= AMOUNT_MAX ? CODE_OK : CODE_BAD_VALUE;
 }
@@ -173,7 +175,7 @@ static enum code fill_line(const struct till_context *t, struct sale_line *l,
 static enum code fill_from_label(const struct till_context *t, struct sale_line *l,
 				 struct till_facts *facts)
 {
-	enum article_refusal why = scale_label_read(t->catalog, t->store, l);
+	enum article_refusal why = scale_label_read(t->catalog, t->store, t->today, l);
 
 	if (why == ARTICLE_NOT_REFUSED)
 		return fill_line(t, l, facts);

@@ -11,6 +11,8 @@
  *   CT20 On every lane, an option's line follows a line of a category that it is for, or another option of that
  *        line. A refund of that line returns its options in proportion. An option that names its drink instead,
  *        as after a package's use, is an ordinary line.
+ *   CG5  From a row's `next_day` on, by the store's calendar, its `next_price` is its price. So a store that is
+ *        offline changes the price on that day too.
  */
 #ifndef TRIB_CORE_CATALOG_H
 #define TRIB_CORE_CATALOG_H
@@ -29,6 +31,8 @@ struct article { /* a text that the row lacks is NULL */
 	const char *option_for; /* categories, with a semicolon between two */
 	uint32_t unit_grams; /* what its unit weighs; 0: it is sold by the piece */
 	int64_t price, cost; /* of one piece or unit, in fen; or ARTICLE_NO_AMOUNT */
+	int64_t next_price; /* replaces `price` from `next_day` on: see article_on() */
+	int32_t next_day; /* since 1970-01-01; 0: it has no next price */
 	int64_t points; /* for which it is redeemed; 0: it is not */
 	int64_t min_stock; /* in pieces: at this level a store is running out; or ARTICLE_NO_AMOUNT */
 	int64_t member_price; /* for a rule that names the catalog as its list; or ARTICLE_NO_AMOUNT */
@@ -41,7 +45,7 @@ struct catalog {
 	size_t n; /* 0: there is no file, and so the one article "item", which has no price */
 	const struct article *rows; /* in the file's order */
 	const struct article *const *by_sku; /* by strcmp(); an SKU's general row comes first */
-	bool has_stocked, has_services; /* some row is */
+	bool has_stocked, has_services, has_next_prices; /* of some row */
 	int64_t cash_unit; /* in fen: 1, 10 or 100 */
 	int64_t free_off; /* the largest order discount that needs no right, in fen */
 	const char *footer; /* or NULL */
@@ -52,6 +56,16 @@ struct catalog {
 	int stores_column; /* in the file, from 1; or 0 */
 	uint8_t hash[32]; /* of all that GET /v1/catalog shows of it */
 };
+
+/* CG5 A copy of the row, whose `price` is that of this calendar day. */
+static inline struct article article_on(const struct article *a, int32_t day)
+{
+	struct article copy = *a;
+
+	if (a->next_day != 0 && day >= a->next_day)
+		copy.price = a->next_price;
+	return copy;
+}
 
 /* The row that holds for an SKU in a store, whether it is on sale or not; or NULL. */
 const struct article *catalog_find(const struct catalog *c, const char *store, const char *sku);

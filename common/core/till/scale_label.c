@@ -105,9 +105,10 @@ static int64_t qty_of(const struct article *a, int64_t amount, int64_t grams, in
 	return is_priced ? mul_div_half_up(amount, SOLD_PIECE, a->price) : 0;
 }
 
-static enum article_refusal fill(const struct article *a, int64_t amount, int64_t grams,
-				 struct sale_line *l)
+static enum article_refusal fill(const struct article *row, int32_t day, int64_t amount,
+				 int64_t grams, struct sale_line *l)
 {
+	const struct article priced = article_on(row, day), *a = &priced;
 	int64_t qty = qty_of(a, amount, grams, l->qty_milli);
 	bool is_whole = l->qty_milli > 0 || amount <= 0 || a->price <= 0 || amount % a->price == 0;
 
@@ -123,14 +124,14 @@ static enum article_refusal fill(const struct article *a, int64_t amount, int64_
 	return ARTICLE_NOT_REFUSED;
 }
 
-enum article_refusal scale_label_read(const struct catalog *c, const char *store,
+enum article_refusal scale_label_read(const struct catalog *c, const char *store, int32_t day,
 				      struct sale_line *l)
 {
 	const struct article *a = catalog_find_code(c, store, l->label);
 	enum article_refusal why = ARTICLE_LABEL_FORMAT;
 
 	if (a != NULL)
-		return fill(a, ARTICLE_NO_AMOUNT, ARTICLE_NO_AMOUNT, l);
+		return fill(a, day, ARTICLE_NO_AMOUNT, ARTICLE_NO_AMOUNT, l);
 	for (size_t i = 0; c != NULL && i < c->n_scale_codes; i++) {
 		const char *pattern = c->scale_codes[i];
 
@@ -140,7 +141,7 @@ enum article_refusal scale_label_read(const struct catalog *c, const char *store
 			return ARTICLE_LABEL_CHECK_DIGIT;
 		a = article_of(c, store, l->label, field_of(pattern, 'I'));
 		if (a != NULL)
-			return fill(a, number_of(l->label, field_of(pattern, 'A')),
+			return fill(a, day, number_of(l->label, field_of(pattern, 'A')),
 				    number_of(l->label, field_of(pattern, 'W')), l);
 		why = ARTICLE_LABEL_UNKNOWN;
 	}

@@ -17,8 +17,9 @@ bool scale_label_is_pattern(const char *pattern);
 /* Set the line's SKU, quantity and amount from l->label, or return why not. The amount is ARTICLE_NO_AMOUNT if the
  * label has none. A code that an article has as a whole means one piece of it. `c` may be NULL.
  *
- * If the label has only an amount, a quantity above 0 stays. Otherwise it follows from the present price. */
-enum article_refusal scale_label_read(const struct catalog *c, const char *store,
+ * If the label has only an amount, a quantity above 0 stays. Otherwise it follows from the price on that
+ * calendar day. */
+enum article_refusal scale_label_read(const struct catalog *c, const char *store, int32_t day,
 				      struct sale_line *l);
 
 /* Whether a label's amount may differ by so many fen from the catalog's, although the scale has the same price.

@@ -158,6 +158,15 @@ static void rewrite_weighed(struct cell *c)
 	set(c, cell_is_yes(c) || cell_word(c->text, "称重|计重|称重商品|称重菜") ? "yes" : "");
 }
 
+/* Excel stores a date that is typed into a cell as a count of days. */
+static void rewrite_date(struct cell *c)
+{
+	char date[DATE_TEXT_BYTES];
+
+	if (cell_date(c, false, date) == NULL)
+		set(c, date);
+}
+
 static void rewrite_variant(struct cell *c)
 {
 	if (cell_is_empty(c) ||
@@ -188,6 +197,8 @@ static const struct catalog_column columns[] = {
 	  "销售价|零售价|售卖价|销售价格|零售价格|售卖价格|销售单价|门店售价|商品售价|商品价格|菜品价格|"
 	  "价格|单价|定价|标价|retailprice|sellingprice|unitprice",
 	  rewrite_price },
+	{ "next_price_yuan", "Next price (yuan)", "新售价（元）", "", rewrite_price },
+	{ "next_from", "Next price from", "调价日期", "", rewrite_date },
 	{ "member_price_yuan", "Member price (yuan)", "会员价（元）",
 	  "会员价格|会员售价|会员价1|vip价", rewrite_price },
 	{ "cost_yuan", "Cost (yuan)", "成本（元）",

@@ -9,6 +9,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/gtin.h"
+#include "common/io/date.h"
 #include "common/io/rules/price_list.h"
 #include "common/io/rules/rules_compile.h"
 
@@ -38,6 +39,8 @@ enum column {
 	COLUMN_MEMBER_PRICE,
 	COLUMN_FIRST_COUNT,
 	COLUMN_SERVICE,
+	COLUMN_NEXT_PRICE,
+	COLUMN_NEXT_FROM,
 	N_COLUMNS
 };
 
@@ -59,7 +62,7 @@ static const char *const headings[N_COLUMNS] = { "sku",
 						 "option_for",
 						 "member_price_yuan",
 						 "first_count",
-						 "service" };
+						 "service", "next_price_yuan", "next_from" };
 
 struct reader {
 	struct catalog_owned *o;
@@ -396,6 +399,22 @@ static void read_option_for(struct reader *r, struct article *a)
 		a->price = 0;
 }
 
+static void read_next_price(struct reader *r, struct article *a)
+{
+	const char *from = r->cells[COLUMN_NEXT_FROM];
+
+	a->next_price = read_yuan(r, COLUMN_NEXT_PRICE);
+	if (from == NULL && r->cells[COLUMN_NEXT_PRICE] == NULL)
+		return;
+	if (r->cells[COLUMN_NEXT_PRICE] == NULL)
+		fail(r, COLUMN_NEXT_FROM, "needs the price that begins on this day");
+	else if (from == NULL)
+		fail(r, COLUMN_NEXT_PRICE, "needs the day on which it begins");
+	else if (date_parse(from, &a->next_day) < 0 || a->next_day == 0)
+		fail(r, COLUMN_NEXT_FROM, "must be a date such as 2027-02-01");
+	r->o->catalog.has_next_prices = true;
+}
+
 static void read_row(struct reader *r)
 {
 	struct article *a = &r->o->rows[r->o->catalog.n];
@@ -410,6 +429,7 @@ static void read_row(struct reader *r)
 	a->category = read_text(r, COLUMN_CATEGORY, CODE_MAX_BYTES);
 	read_category_names(r, a->category);
 	a->price = read_yuan(r, COLUMN_PRICE);
+	read_next_price(r, a);
 	a->cost = read_yuan(r, COLUMN_COST);
 	read_unit(r, a);
 	read_option_for(r, a);

@@ -224,6 +224,7 @@ static void add_redeemable(struct page_request *r, const struct offer_reader *m,
 			   const struct article *a, int64_t points)
 {
 	struct offer_text cost = offer_number(a->points, 1);
+	int64_t price = article_on(a, (int32_t)(m->now_s / 86400)).price;
 
 	html(r, "<div class=row>");
 	html_disc(r, points >= a->points ? ICON_PRESENT : ICON_LOCK,
@@ -238,8 +239,8 @@ static void add_redeemable(struct page_request *r, const struct offer_reader *m,
 		return;
 	}
 	html(r, tr(r, "<b class=hot>%s 分</b>", "<b class=hot>%s points</b>"), cost.text);
-	if (a->price > 0)
-		html(r, tr(r, " · 价值 %s", " · worth %s"), offer_yuan(a->price).text);
+	if (price > 0)
+		html(r, tr(r, " · 价值 %s", " · worth %s"), offer_yuan(price).text);
 	html(r, "</small></span><a class=pill href=/>%s</a></div>", tr(r, "到店兑换", "In store"));
 }
 

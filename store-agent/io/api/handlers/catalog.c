@@ -178,8 +178,11 @@ static void put_counter(struct store *s, const struct till_context *t, struct js
 	writer_raw(w, c != NULL ? c->names : "{}");
 	writer_key(w, "articles");
 	writer_raw(w, "[");
-	while ((a = catalog_next(c, t->store, &position)) != NULL)
-		put_article(a, may_be_off_sale && journal_is_off_sale(s->journal, a->sku), w);
+	while ((a = catalog_next(c, t->store, &position)) != NULL) {
+		const struct article priced = article_on(a, t->today);
+
+		put_article(&priced, may_be_off_sale && journal_is_off_sale(s->journal, a->sku), w);
+	}
 	writer_raw(w, "]");
 }
 
@@ -197,6 +200,8 @@ static void make_tag(struct store *s, const struct till_context *t, const struct
 	crypto_generichash_update(&state, (const uint8_t *)t->store, strlen(t->store) + 1);
 	if (t->catalog != NULL)
 		crypto_generichash_update(&state, t->catalog->hash, sizeof(t->catalog->hash));
+	if (t->catalog != NULL && t->catalog->has_next_prices)
+		crypto_generichash_update(&state, (const uint8_t *)&t->today, sizeof(t->today));
 	if (off_sale[1] != 0)
 		crypto_generichash_update(&state, (const uint8_t *)off_sale, sizeof(off_sale));
 	crypto_generichash_final(&state, hash, sizeof(hash));
@@ -214,6 +219,7 @@ void handle_catalog(struct call *call)
 	char tag[TAG_BYTES];
 	int64_t now = store_time_ms(s);
 	const struct till_context t = { .wall_ms = now,
+ .today = time_zone_day(now),
 					.utc_offset_min = time_zone_offset_min(now),
 					.store = s->agent->id.store,
 					.region = s->agent->region,
