@@ -63,6 +63,16 @@ static bool find_list(struct span rest, const char *name, struct span *ret)
 	return false;
 }
 
+const char *rule_source_list(const uint8_t *source, size_t len, const char *name, size_t *ret_len)
+{
+	struct span list;
+
+	if (!find_list((struct span){ (const char *)source, len }, name, &list))
+		return NULL;
+	*ret_len = list.len;
+	return list.data;
+}
+
 int rule_source_add_list(struct rule_bytes *source, const char *name, const char *text, size_t len)
 {
 	struct span list;

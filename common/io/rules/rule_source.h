@@ -37,6 +37,10 @@ void rule_hash(const void *data, size_t len, uint8_t ret[RULE_HASH_BYTES]);
 int MUST_CHECK rule_source_add_list(struct rule_bytes *source, const char *name, const char *text,
 				    size_t len);
 
+/* The text of a source's price list, which is not followed by a NUL if it is the last one. Borrowed from the source.
+ * NULL: it has no such list. */
+const char *rule_source_list(const uint8_t *source, size_t len, const char *name, size_t *ret_len);
+
 /* rule_file_read() of a source. The result borrows nothing. */
 int MUST_CHECK rule_source_read(const uint8_t *source, size_t len, struct rule_file **ret,
 				char *err);
