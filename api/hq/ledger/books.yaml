@@ -180,6 +180,7 @@ components:
             Booked entries that no signature of their store covers yet, because their batch is booked only in part.
         seconds: {type: number}
         entries_read: {type: integer, description: By this proof; the others were proven before.}
+        rules_read: {type: integer, description: How many versions of the rules it has read and compiled.}
         as_of: {type: string, format: date-time, description: The check covers all that was booked before this time.}
         server: {type: string, enum: [replica], description: Absent if the check has read the primary.}
         full_because:

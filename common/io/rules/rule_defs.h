@@ -18,6 +18,9 @@ struct rule_file_owned {
 	struct arena arena;
 	char *lists[RULE_FILE_MAX_LIST_TEXTS]; /* texts */
 	size_t n_lists, n_listed;
+	struct rule_def *defs; /* those of `file` */
+	const struct rule_listed
+		*member_prices; /* what the rules have that name the catalog as their list */
 };
 
 struct rule_file_reader {

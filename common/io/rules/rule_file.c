@@ -221,26 +221,35 @@ const char *rule_file_catalog_name(const json_t *root)
 	return json_string_value(json_object_get(json_object_get(root, "counter"), "catalog"));
 }
 
-/* Give the catalog's member prices to each rule that names the catalog as its list. */
+size_t rule_file_set_member_prices(struct rule_file *f, const struct rule_listed *listed, size_t n)
+{
+	struct rule_file_owned *o = (struct rule_file_owned *)f;
+	size_t n_rules = 0;
+
+	for (struct rule_def *def = o->defs; def < o->defs + f->n_defs; def++) {
+		if (def->type != RULE_LIST || def->listed != o->member_prices)
+			continue;
+		def->listed = listed;
+		def->n_listed = n;
+		n_rules++;
+	}
+	o->member_prices = listed;
+	return n_rules;
+}
+
 static void list_member_prices(struct rule_file_reader *f, struct body_scope *top)
 {
 	struct rule_file_owned *o = f->owned;
-	size_t n = catalog_member_prices(o->file.catalog, NULL);
+	size_t n = catalog_member_prices(o->file.catalog, NULL), n_rules;
 	struct rule_listed *listed = n > 0 ? compile_take(&f->r.compile, n * sizeof(*listed)) :
 					     NULL;
 
 	if (listed == NULL)
 		return;
 	(void)catalog_member_prices(o->file.catalog, listed);
-	o->file.has_unused_member_prices = true;
-	for (struct rule_def *def = f->defs; def < f->defs + f->n_defs; def++) {
-		if (def->type != RULE_LIST || def->listed != NULL)
-			continue;
-		def->listed = listed;
-		def->n_listed = n;
-		o->n_listed += n;
-		o->file.has_unused_member_prices = false;
-	}
+	n_rules = rule_file_set_member_prices(&o->file, listed, n);
+	o->file.has_unused_member_prices = n_rules == 0;
+	o->n_listed += n_rules * n;
 	if (o->n_listed > RULE_FILE_MAX_LISTED)
 		compile_fail(top, "prices", "too many articles");
 }
@@ -319,10 +328,10 @@ static void read_all(struct rule_file_reader *f)
 	}
 	read_memberships(f, &plans, n_plans, f->defs + f->n_defs + c->set->n_top_ups);
 	read_packages(f, &packages, n_packages, f->defs + f->n_defs + n_top_ups + n_plans);
-	read_counter(f, top); /* last, when all names are known */
 	file->top_up_defs = f->defs + f->n_defs;
-	file->defs = f->defs;
+	file->defs = f->owned->defs = f->defs;
 	file->n_defs = f->n_defs;
+	read_counter(f, top); /* last, when all names are known */
 }
 
 /* Say what is wrong, and where. */

@@ -49,6 +49,10 @@ int MUST_CHECK rule_file_read(const char *text, size_t len, rule_list_reader *re
 			      struct rule_file **ret, char *err);
 void rule_file_destroy(struct rule_file *f);
 
+/* Replace the member prices of each rule that names the catalog as its list, and return the number of those rules. The
+ * file borrows `listed`, which has each SKU once, until the next call. */
+size_t rule_file_set_member_prices(struct rule_file *f, const struct rule_listed *listed, size_t n);
+
 /* Compile the file's rules for pricing. The result is a new block for free(), and borrows nothing.
  * NULL: memory ran out. */
 struct rule_book *rule_file_book(const struct rule_file *f, uint64_t version);

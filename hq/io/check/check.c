@@ -364,13 +364,14 @@ static json_t *books_result(const struct check_run *c, const char *why_full, dou
 
 	for (size_t i = 0; i < c->n_stores; i++)
 		n_stores += c->stores[i].store > 0 && c->stores[i].has_joined;
-	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:f, s:I, s:s*, s:o, s:s*}", "difference",
+	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:f, s:I, s:I, s:s*, s:o, s:s*}", "difference",
 			 (json_int_t)c->n_differences, "stores", (json_int_t)n_stores, "entries",
 			 (json_int_t)c->proof.n_entries, "accounts",
 			 (json_int_t)c->proof.n_accounts, "unsigned", (json_int_t)c->n_unsigned,
 			 "seconds", (double)(int64_t)((now_s() - started) * 1000) / 1000,
-			 "entries_read", (json_int_t)c->n_entries, "full_because", why_full,
-			 "as_of", api_time(source.as_of_ms), "server",
+			 "entries_read", (json_int_t)c->n_entries, "rules_read",
+			 (json_int_t)c->n_rules_read, "full_because", why_full, "as_of",
+			 api_time(source.as_of_ms), "server",
 			 source.replica != NULL ? "replica" : NULL);
 }
 
@@ -437,6 +438,7 @@ static int begin(struct check_run *c, const char *postgres, const char *data_dir
 	arena_init(&c->arena, c->memory, ARENA_BYTES);
 	refold_init(&c->refold, &grower);
 	growing_init(&c->periods, &grower, sizeof(struct check_period), sizeof(int32_t));
+	c->rule_history = rule_history_create();
 	growing_init(&c->rule_versions, &grower, sizeof(uint64_t), sizeof(uint64_t));
 	check_repairs_init(c);
 	check_digests_init(c);
@@ -476,6 +478,7 @@ static void finish(struct check_run *c)
 	growing_finish(&c->rule_versions);
 	refold_finish(&c->refold);
 	rule_sets_finish(&c->rule_sets);
+	rule_history_destroy(c->rule_history);
 	json_decref(c->differences);
 	free(c->stores);
 	for (size_t i = 0; i < c->n_incarnations; i++)

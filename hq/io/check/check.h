@@ -16,7 +16,7 @@
 /* Recompute the books in one snapshot, and print the result as one JSON object:
  *
  *   {"difference": N, "stores", "entries", "accounts", "unsigned", "seconds",
- *    "entries_read", "full_because", "as_of", "server", "differences": [first 100]}
+ *    "entries_read", "rules_read", "full_because", "as_of", "server", "differences": [first 100]}
  *
  * HQ's public key is taken from data_dir, not from the database. Without CHECK_TASK the proof
  * begins at the first entry, and keeps nothing. A running trib-hq sets it to one of these:

@@ -12,18 +12,25 @@ static ProtobufCBinaryData bytes_of(const struct pgcursor *rows, int col)
 	return b;
 }
 
-static int read_version(struct check_run *c, uint64_t version, struct rule_version *ret, char *err)
+/* Put a version into the history, or else into p. */
+static int read_version(struct check_run *c, struct published_rules *p, char *err)
 {
+	struct rule_version v = { 0 };
 	struct pgcursor rows;
 	int r = ERR_NOT_FOUND;
 
+	c->n_rules_read++;
 	pgcursor_open(&rows, c->conn, "rules",
 		      "SELECT signed, coalesce(trib.rule_source(parts), '') FROM trib.rule_set"
 		      " WHERE version = %" PRIu64,
-		      version);
+		      p->version);
 	if (pgcursor_next(&rows))
-		r = rule_sets_compile(version, bytes_of(&rows, 0), bytes_of(&rows, 1), c->hq_key,
-				      ret, err);
+		r = rule_sets_compile(p->version, bytes_of(&rows, 0), bytes_of(&rows, 1), c->hq_key,
+				      &v, err);
+	if (r == 0 &&
+	    !rule_history_add(c->rule_history, &v, bytes_of(&rows, 1).data, bytes_of(&rows, 1).len))
+		rule_sets_keep(&c->rule_sets, p, &v, 0);
+	rule_version_finish(&v);
 	pgcursor_close(&rows);
 	if (r == ERR_FULL)
 		pg_die(NULL, "memory");
@@ -47,34 +54,39 @@ static bool is_known_as_lost(struct check_run *c, uint64_t version)
 }
 
 /* A lost version is reported once. */
-const struct rule_version *check_find_rules(struct check_run *c, uint64_t version)
+const struct rule_version *check_find_rules(struct check_run *c, uint64_t version, bool is_to_price)
 {
-	struct published_rules *p =
-		rule_sets_add(&c->rule_sets, &(struct published_rules){ .version = version });
+	const struct rule_version *known = rule_history_find(c->rule_history, version, is_to_price);
+	char err[RULES_ERROR_BYTES] = "nothing";
+	struct published_rules *p;
+	struct rule_version base;
 
+	if (known != NULL)
+		return known;
+	p = rule_sets_add(&c->rule_sets, &(struct published_rules){ .version = version });
 	p->used = ++c->rule_sets.uses;
-	if (p->compiled.set == NULL && !p->is_lost) {
-		char err[RULES_ERROR_BYTES] = "nothing";
-		struct rule_version v;
-
-		(void)growing_at(&c->rule_versions, &version);
-		if (version == 0)
-			rule_version_init_base(&v);
-		else
-			p->is_lost = read_version(c, version, &v, err) < 0;
-		if (!p->is_lost)
-			rule_sets_keep(&c->rule_sets, p, &v, 0);
-		else if (!is_known_as_lost(c, version))
+	if (p->compiled.set != NULL || p->is_lost)
+		return p->is_lost ? NULL : &p->compiled;
+	(void)growing_at(&c->rule_versions, &version);
+	if (version == 0) {
+		rule_version_init_base(&base);
+		rule_sets_keep(&c->rule_sets, p, &base, 0);
+	} else if (read_version(c, p, err) < 0) {
+		p->is_lost = true;
+		if (!is_known_as_lost(c, version))
 			check_differ(c, "rules", "the rule set that booked entries name", err,
 				     "version %" PRIu64, version);
+		return NULL;
 	}
-	return p->is_lost ? NULL : &p->compiled;
+	return p->compiled.set != NULL ? &p->compiled :
+					 rule_history_find(c->rule_history, version, is_to_price);
 }
 
 void check_rule_versions(struct check_run *c)
 {
 	for (size_t i = 0; i < growing_n(&c->rule_versions); i++)
-		(void)check_find_rules(c, *(const uint64_t *)growing_row(&c->rule_versions, i));
+		(void)check_find_rules(c, *(const uint64_t *)growing_row(&c->rule_versions, i),
+				       false);
 }
 
 static const struct check_incarnation *
@@ -99,7 +111,7 @@ void check_price(struct check_run *c, const struct check_incarnation *i, const T
 	if (!reprice_is_needed(e))
 		return;
 	if (e->has_rules_version) {
-		const struct rule_version *v = check_find_rules(c, e->rules_version);
+		const struct rule_version *v = check_find_rules(c, e->rules_version, true);
 
 		if (v == NULL)
 			return;

@@ -14,6 +14,7 @@
 #include "hq/core/reports/report_rows.h"
 #include "hq/io/action_chain.h"
 #include "hq/io/check/proof_file.h"
+#include "hq/io/check/rule_history.h"
 #include "hq/io/db/pgcursor.h"
 #include "common/io/pg/sqltext.h"
 #include "hq/io/rule_sets.h"
@@ -172,6 +173,9 @@ struct check_run {
 	struct growing items, transfers; /* the rows of trib.lot_terms and trib.transfer */
 	bool has_items; /* false: they were not read, and are not checked */
 	struct rule_sets rule_sets; /* those that entries have named so far */
+	struct rule_history
+		*rule_history; /* owned: in place of their compiled form, if they have a catalog */
+	uint64_t n_rules_read; /* how often one was read and compiled */
 	struct growing rule_versions; /* their numbers, also those of earlier steps */
 	struct arena arena;
 	void *memory; /* of the arena; owned */
@@ -313,8 +317,10 @@ void check_repairs_read(struct check_run *c, struct proof_file *f, uint8_t table
 /* check_prices.c: price a booked entry again, after it was folded. */
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e);
 
-/* The rule set of a version, which is valid until the next one is asked for. NULL: it is lost. */
-const struct rule_version *check_find_rules(struct check_run *c, uint64_t version);
+/* The rule set of a version, which is valid until the next one is asked for. Only if it `is_to_price`, its book is
+ * complete. NULL: it is lost. */
+const struct rule_version *check_find_rules(struct check_run *c, uint64_t version,
+					    bool is_to_price);
 
 /* Verify the rule sets that earlier steps have used. */
 void check_rule_versions(struct check_run *c);

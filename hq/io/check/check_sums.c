@@ -113,7 +113,7 @@ static void expect_entry(struct check_run *c, const Trib__V1__Entry *e, int64_t 
 	for (size_t i = 0; i < REPORT_RELATIONS && refs[i].seq != 0; i++)
 		x.related[i] = related[i] = check_read_entry(c, refs[i]);
 	if (report_rules_version(&x) != 0)
-		rules = check_find_rules(c, report_rules_version(&x));
+		rules = check_find_rules(c, report_rules_version(&x), false);
 	x.rules = rules != NULL ? rules->set : NULL;
 	report_rows_add(&c->digests.rows, &x);
 	expect_rows(c, sign);
