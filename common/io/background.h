@@ -22,6 +22,12 @@ struct background_job {
 struct background *background_start(struct ev_loop *loop, const struct background_job *how,
 				    void *job);
 
+/* A `drop` for a job that its caller never abandons, and still owns if no thread can be started. */
+static inline void background_keep(void *job)
+{
+	(void)job;
+}
+
 /* Stop waiting for the job: done() will not run. The thread ends by itself. b may be NULL. */
 void background_abandon(struct background *b);
 

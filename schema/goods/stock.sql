@@ -146,26 +146,55 @@ BEGIN
 END
 $$;
 
--- Makes these the articles of the rules in force, which have that version. Locks trib.article_version.
+-- Makes these the articles of the rules in force, which have that version. It writes only the rows that
+-- differ. Locks trib.article_version.
 CREATE OR REPLACE FUNCTION trib.replace_articles(of_version bigint, articles jsonb)
 RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE trib.article_version SET version = of_version;
 
-	-- An article that leaves the catalog keeps its last cost, for its sales in months that are still open.
-	DELETE FROM trib.article
-	WHERE store NOT IN ('', '-') OR cost IS NULL OR sku IN (SELECT a->>'sku' FROM jsonb_array_elements(articles) a);
-	UPDATE trib.article SET store = '-' WHERE store = '';
-
-	INSERT INTO trib.article (sku, store, name, name_en, category, cost, min_stock, is_stocked, unit)
-	SELECT a.sku, s.store, a.name, a.name_en, a.category, a.cost, a.min_stock, a.is_stocked, a.unit
-	FROM jsonb_to_recordset(articles) a(
-		sku text, stores text, name text, name_en text, category text, cost bigint, min_stock bigint,
-		is_stocked boolean, unit text
+	-- The full join is a merge or hash join, also where trib-hq allows only nested loops otherwise.
+	WITH listed AS (
+		SELECT a.sku, s.store, a.name, a.name_en, a.category, a.cost, a.min_stock, a.is_stocked, a.unit
+		FROM jsonb_to_recordset(articles) a(
+			sku text, stores text, name text, name_en text, category text, cost bigint, min_stock bigint,
+			is_stocked boolean, unit text
+		),
+			unnest(coalesce(string_to_array(a.stores, ' '), '{""}')) s(store)
 	),
-		unnest(coalesce(string_to_array(a.stores, ' '), '{""}')) s(store)
-	ON CONFLICT DO NOTHING;
+	compared AS (
+		SELECT sku, store, ROW(l.*)::trib.article AS wanted, ROW(a.*)::trib.article AS stored,
+			bool_or(l.sku IS NOT NULL) OVER (PARTITION BY sku) AS is_listed
+		FROM listed l
+		FULL JOIN trib.article a USING (sku, store)
+	),
+	-- An article that leaves the catalog keeps its last cost, for its sales in months that are still open.
+	differing AS (
+		SELECT *, NOT is_listed AND store IN ('', '-') AND (stored).cost IS NOT NULL AS keeps_cost
+		FROM compared
+		WHERE wanted IS DISTINCT FROM stored
+	),
+	removed AS (
+		DELETE FROM trib.article a
+		USING differing d
+		WHERE (a.sku, a.store) = (d.sku, d.store) AND (d.wanted).sku IS NULL AND NOT d.keeps_cost
+	),
+	retired AS (
+		UPDATE trib.article a
+		SET store = '-'
+		FROM differing d
+		WHERE (a.sku, a.store) = (d.sku, d.store) AND d.keeps_cost AND d.store = ''
+	)
+	INSERT INTO trib.article (sku, store, name, name_en, category, cost, min_stock, is_stocked, unit)
+	SELECT (wanted).*
+	FROM differing
+	WHERE (wanted).sku IS NOT NULL
+	ON CONFLICT (sku, store) DO UPDATE
+	SET (name, name_en, category, cost, min_stock, is_stocked, unit) = (
+		excluded.name, excluded.name_en, excluded.category, excluded.cost, excluded.min_stock,
+		excluded.is_stocked, excluded.unit
+	);
 
 	PERFORM trib.save_rule_names(parts, version) FROM trib.rule_set WHERE version = of_version;
 

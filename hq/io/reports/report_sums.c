@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/background.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/rule_rows.h"
 #include "hq/io/reports/report_articles.h"
@@ -44,6 +46,7 @@ static struct {
 		uint64_t mark;
 	} waiters[WAITERS_MAX];
 	size_t n_waiters;
+	struct background *listing; /* of the articles; or NULL */
 	ev_timer patience; /* of the oldest waiter */
 } sums; /* a process has one HQ */
 
@@ -206,6 +209,11 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 		on_related(NULL, 0, NULL, NULL);
 }
 
+struct articles_job { /* both are owned */
+	PGresult *rules;
+	char *articles;
+};
+
 static void on_articles(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
@@ -214,20 +222,50 @@ static void on_articles(void *ctx, int err, const PGresult *rows, const char *me
 		db_query(sums.db, next_entries_sql, 0, NULL, on_entries, NULL);
 }
 
+/* In a thread, because 20,000 articles take longer than a till may wait for a grant. */
+static void list_articles(void *job)
+{
+	struct articles_job *j = job;
+
+	j->articles = report_articles_json(j->rules);
+}
+
+static void drop_articles(void *job)
+{
+	struct articles_job *j = job;
+
+	PQclear(j->rules);
+	free(j->articles);
+	free(j);
+}
+
+static void on_articles_listed(void *job)
+{
+	struct articles_job *j = job;
+
+	sums.listing = NULL;
+	db_query(sums.db, replace_articles_sql, 2,
+		 (const char *const[]){ pg_text(j->rules, 0, CHANGED_RULES_VERSION), j->articles },
+		 on_articles, NULL);
+	drop_articles(j);
+}
+
 /* A step begins by giving trib.article the catalog in force, unless it has that one. */
 static void on_changed_rules(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	char *articles;
+	static const struct background_job how = { list_articles, on_articles_listed,
+						   drop_articles };
+	struct articles_job *j;
 
 	if (err != 0 || PQntuples(rows) == 0) {
 		on_articles(ctx, err, rows, message);
 		return;
 	}
-	articles = report_articles_json(rows);
-	db_query(sums.db, replace_articles_sql, 2,
-		 (const char *const[]){ pg_text(rows, 0, CHANGED_RULES_VERSION), articles },
-		 on_articles, NULL);
-	free(articles);
+	j = xmalloc(sizeof(*j));
+	*j = (struct articles_job){ .rules = pg_copy(rows) };
+	sums.listing = background_start(sums.h->loop, &how, j);
+	if (sums.listing == NULL)
+		(void)check(ERR_AGAIN, "no thread can be started");
 }
 
 static void run(void *ctx)
@@ -270,6 +308,7 @@ void report_sums_wake(const struct ingest_group *g)
 
 void report_sums_destroy(void)
 {
+	background_abandon(sums.listing);
 	db_destroy(sums.db);
 	ev_timer_stop(sums.h->loop, &sums.burst);
 	report_step_finish(&sums.step);
