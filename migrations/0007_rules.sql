@@ -11,8 +11,21 @@ CREATE TABLE trib.rule_set (
 	parts bytea,                   -- its top, and `source` is empty; null: a plain set
 	coupon_rules text[],           -- the ids of its rules with `issue`; null: a restore has lost its parts
 	starts_at timestamp,           -- in store time; null: at once
-	effective_at timestamptz       -- when that is in the last of the stores
+	effective_at timestamptz,      -- when that is in the last of the stores
+	proposal bigint,               -- whose changes have made it; null: a file, or a recovery
+	is_recovered boolean NOT NULL DEFAULT false -- from a down log, after a restore
 );
+CREATE INDEX ON trib.rule_set (proposal) WHERE proposal IS NOT NULL;
+
+-- The lists of changes that users have proposed (CG1). A proposal's subject names its list.
+CREATE TABLE trib.rule_change (
+	list text COLLATE "C",         -- the SHA-256 of the list as compact JSON, in hex
+	n integer,                     -- its position in the list
+	object text COLLATE "C" NOT NULL, -- see trib.changed_object()
+	change json NOT NULL,          -- not jsonb, whose text would have another hash
+	PRIMARY KEY (list, n)
+);
+CREATE INDEX ON trib.rule_change (object);
 
 -- The parts of rule sets; common/io/rules/rule_source.h describes source, index and top. Each part is stored once,
 -- however many versions have it.
@@ -40,7 +53,7 @@ CREATE TABLE trib.display_name (
 	id text,                       -- of an article: its SKU. Packages and plans are rules
 	zh text NOT NULL,
 	en text NOT NULL,
-	version bigint NOT NULL,       -- of the newest rule set that has given it a name
+	version bigint NOT NULL,       -- of the rule set that has given it this name; 0: it waits, or is built in
 	PRIMARY KEY (kind, id)
 );
 INSERT INTO trib.display_name (kind, id, zh, en, version) VALUES

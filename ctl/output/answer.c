@@ -214,6 +214,10 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 	answer_retitle(ctl, p, "cards", "max_cards");
 	answer_retitle(ctl, p, "is_permit", NULL);
 	answer_retitle(ctl, p, "counted_ms", NULL);
+	answer_retitle(ctl, p, "rule_changes", NULL); /* `rules diff` lists them */
+	answer_retitle(ctl, p, "kept", NULL);
+	answer_retitle(ctl, p, "names", NULL);
+	answer_retitle(ctl, json_object_get(p, "outcome"), "conflict", NULL);
 }
 
 static int judge_outcome(const json_t *outcome)

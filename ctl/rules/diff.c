@@ -342,7 +342,15 @@ int diff_rules(const struct ctl *ctl, const char *older_name, const char *newer_
 {
 	struct side older = { 0 }, newer = { 0 };
 	int r = side_read(ctl, newer_name, &newer);
+	int64_t id, base = 0;
+	char base_name[24];
 
+	/* A list of changes leaves later versions as they are, so it is compared with the one that it was tried on. */
+	if (r == EXIT_OK && older_name == NULL &&
+	    sscanf(newer_name, "proposal:%18" SCNd64, &id) == 1)
+		r = published_base_of(ctl, id, &base);
+	snprintf(base_name, sizeof(base_name), "%" PRId64, base);
+	older_name = base > 0 ? base_name : older_name;
 	if (r == EXIT_OK)
 		r = side_read(ctl, older_name, &older);
 	if (r == EXIT_OK)

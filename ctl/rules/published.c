@@ -4,9 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "common/core/till/catalog.h"
 #include "common/io/formats/catalog_sheet.h"
+#include "common/io/rules/catalog_table.h"
+#include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "ctl/output/output.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
@@ -113,6 +117,20 @@ int published_proposal(const struct ctl *ctl, int64_t id, struct rule_file **ret
 	return fetch(ctl, "proposals", id, ret, ret_text);
 }
 
+int published_base_of(const struct ctl *ctl, int64_t proposal, int64_t *ret)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r;
+
+	snprintf(path, sizeof(path), "/v1/proposals/%lld", (long long)proposal);
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	if (r == EXIT_OK)
+		*ret = json_integer_value(json_object_get(answer, "base_version"));
+	json_decref(answer);
+	return r;
+}
+
 int published_newest(const struct ctl *ctl, int64_t *ret)
 {
 	json_t *answer = NULL;
@@ -125,24 +143,39 @@ int published_newest(const struct ctl *ctl, int64_t *ret)
 	return r;
 }
 
+/* The text of the catalog for free(), with today's prices. NULL: the rules have none. */
+static char *catalog_of(const struct rule_file *file, const char *source)
+{
+	const char *text = source, *name;
+	struct catalog_table *table;
+	char *settled;
+
+	if (file == NULL || file->catalog == NULL || file->catalog->file == NULL)
+		return NULL;
+	do { /* the source was read, so it has this list */
+		name = text += strlen(text) + 1;
+		text += strlen(text) + 1;
+	} while (strcmp(name, file->catalog->file) != 0);
+	if (!file->catalog->has_next_prices)
+		return xstrdup(text);
+	table = catalog_table_create(text, strlen(text));
+	catalog_table_settle(table, time_zone_day((int64_t)time(NULL) * 1000));
+	settled = catalog_table_text(table);
+	catalog_table_destroy(table);
+	return settled;
+}
+
 int published_print_catalog(const struct ctl *ctl, int64_t version)
 {
-	char template[] = "sku,name,category,price_yuan,barcodes\n", *text = template,
-	     *source = NULL;
+	char *text, *source = NULL;
 	struct rule_file *file = NULL;
 	int r = version > 0 ? published_rules(ctl, version, &file, &source) : EXIT_OK;
 
 	if (r != EXIT_OK)
 		return r;
-	if (file != NULL && file->catalog != NULL && file->catalog->file != NULL) {
-		const char *name;
-
-		text = source;
-		do { /* the source was read, so it has this list */
-			name = text += strlen(text) + 1;
-			text += strlen(text) + 1;
-		} while (strcmp(name, file->catalog->file) != 0);
-	}
+	text = catalog_of(file, source);
+	if (text == NULL)
+		text = xstrdup("sku,name,category,price_yuan,barcodes\n");
 	if (ctl->format == FORMAT_JSON) {
 		json_t *answer = json_pack("{s:s}", "catalog", text);
 
@@ -154,5 +187,6 @@ int published_print_catalog(const struct ctl *ctl, int64_t version)
 	}
 	rule_file_destroy(file);
 	free(source);
+	free(text);
 	return r;
 }

@@ -20,6 +20,9 @@ int MUST_CHECK published_rules(const struct ctl *ctl, int64_t version, struct ru
 int MUST_CHECK published_proposal(const struct ctl *ctl, int64_t id, struct rule_file **ret,
 				  char **ret_text);
 
+/* The version on which a proposal's changes were tried. 0: it proposes a file, or the chain had no rules. */
+int MUST_CHECK published_base_of(const struct ctl *ctl, int64_t proposal, int64_t *ret);
+
 /* The version that was published last, or 0. Results as of client_ask(). */
 int MUST_CHECK published_newest(const struct ctl *ctl, int64_t *ret);
 

@@ -20,24 +20,30 @@ static const struct error_row {
 HQ_ERRORS(X)
 #undef X
 
+/* Takes facts, which may be NULL. */
 static void reply(struct http_request *req, const struct error_row *e, const char *zh,
-		  const char *en)
+		  const char *en, json_t *facts)
 {
 	bool is_retryable = e->status == 503;
 	const char *type = is_retryable ? "unavailable_error" : "conflict_error";
 
 	assert(e->code != NULL);
-	if (e->status == 401)
+	if (e->status == 401) {
 		api_reply_unknown(req, e->code, zh, en);
-	else if (e->status == 403)
+	} else if (e->status == 403) {
 		api_reply_forbidden(req, e->code, zh, en);
-	else
-		api_reply(req, e->status, api_own_error(req, type, e->code, zh, en, is_retryable));
+	} else {
+		json_t *body = api_own_error(req, type, e->code, zh, en, is_retryable);
+
+		(void)json_object_update(json_object_get(body, "error"), facts);
+		api_reply(req, e->status, body);
+	}
+	json_decref(facts);
 }
 
 void api_refuse(struct http_request *req, enum hq_error error)
 {
-	reply(req, &errors[error], errors[error].zh, errors[error].en);
+	reply(req, &errors[error], errors[error].zh, errors[error].en, NULL);
 }
 
 static const char *fill(struct sqltext *t, const char *text, const char *argument)
@@ -50,10 +56,16 @@ static const char *fill(struct sqltext *t, const char *text, const char *argumen
 
 void api_refuse_with(struct http_request *req, enum hq_error error, const char *argument)
 {
+	api_refuse_with_facts(req, error, argument, NULL);
+}
+
+void api_refuse_with_facts(struct http_request *req, enum hq_error error, const char *argument,
+			   json_t *facts)
+{
 	const struct error_row *e = &errors[error];
 	struct sqltext zh = { 0 }, en = { 0 };
 
-	reply(req, e, fill(&zh, e->zh, argument), fill(&en, e->en, argument));
+	reply(req, e, fill(&zh, e->zh, argument), fill(&en, e->en, argument), facts);
 	sqltext_finish(&zh);
 	sqltext_finish(&en);
 }

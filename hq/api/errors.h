@@ -3,6 +3,8 @@
 #ifndef TRIB_HQ_ERRORS_H
 #define TRIB_HQ_ERRORS_H
 
+#include <jansson.h>
+
 struct http_request;
 
 /* Each error has a name, an HTTP status, the code that clients see, and a Chinese and an English
@@ -155,6 +157,10 @@ struct http_request;
 	X(HQ_ERROR_ALREADY_PROPOSED, 409, "already_proposed", \
 	  "此事已有申请 {}。请等审批人批准或驳回该申请后再试。", \
 	  "Proposal {} is about this already. Wait until an approver has approved or rejected it.") \
+	X(HQ_ERROR_RULE_CHANGED, 409, "changed_meanwhile", \
+	  "这些修改均未生效，因为其中一项已被改动：{}。请核对后重新修改。", \
+	  "None of the changes was made, because one thing has changed meanwhile: {}. Check it, and make " \
+	  "your changes again.") \
 	X(HQ_ERROR_NOT_OWN_PROPOSAL, 403, "forbidden", \
 	  "您只能撤回自己的申请。", \
 	  "You may only take back proposals of your own.") \
@@ -578,6 +584,10 @@ void api_refuse(struct http_request *req, enum hq_error error);
 
 /* The same, but `argument` replaces each `{}` in the texts. */
 void api_refuse_with(struct http_request *req, enum hq_error error, const char *argument);
+
+/* The same for a conflict, whose error also gets the fields of `facts`. Takes facts. */
+void api_refuse_with_facts(struct http_request *req, enum hq_error error, const char *argument,
+			   json_t *facts);
 
 /* Answer with the error that SQL has named. An unknown name is logged, and answered as an internal error. */
 void api_refuse_by_name(struct http_request *req, const char *name);

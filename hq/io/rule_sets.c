@@ -124,21 +124,32 @@ void rule_sets_keep(struct rule_sets *s, struct published_rules *p, struct rule_
 		rule_version_finish(&p->compiled);
 }
 
-int rule_sets_compile(uint64_t version, ProtobufCBinaryData signed_set, ProtobufCBinaryData source,
-		      const uint8_t hq_key[32], struct rule_version *ret, char *err)
+Trib__V1__RuleSet *rule_sets_verify(uint64_t version, ProtobufCBinaryData signed_set,
+				    const uint8_t hq_key[32])
 {
 	Trib__V1__Signed *s = trib__v1__signed__unpack(NULL, signed_set.len, signed_set.data);
 	Trib__V1__RuleSet *set = NULL;
-	int r = ERR_INVALID;
 
 	if (s != NULL && verify_signed(s, SIGN_DOMAIN_RULES, hq_key) == 0)
 		set = trib__v1__rule_set__unpack(NULL, s->payload.len, s->payload.data);
+	trib__v1__signed__free_unpacked(s, NULL);
 	if (set != NULL && set->version == version)
+		return set;
+	trib__v1__rule_set__free_unpacked(set, NULL);
+	return NULL;
+}
+
+int rule_sets_compile(uint64_t version, ProtobufCBinaryData signed_set, ProtobufCBinaryData source,
+		      const uint8_t hq_key[32], struct rule_version *ret, char *err)
+{
+	Trib__V1__RuleSet *set = rule_sets_verify(version, signed_set, hq_key);
+	int r = ERR_INVALID;
+
+	if (set != NULL)
 		r = rule_version_init(set, source.data, source.len, ret, err);
 	else
 		snprintf(err, RULES_ERROR_BYTES, "HQ did not sign this");
 	trib__v1__rule_set__free_unpacked(set, NULL);
-	trib__v1__signed__free_unpacked(s, NULL);
 	return r;
 }
 

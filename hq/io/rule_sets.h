@@ -14,6 +14,7 @@ struct published_rules {
 	int64_t starts_s; /* in store time; 0: at once */
 	int64_t effective_ms; /* when that is in the last store; or when it was published */
 	bool is_in_parts;
+	bool is_from_file; /* and not from changes or a recovery (CG6) */
 	uint32_t format; /* as in `compiled`; 0 also if it was not compiled since HQ started */
 	bool is_lost; /* what the database has of it is damaged */
 	struct rule_version compiled; /* owned; empty: not in memory */
@@ -50,6 +51,11 @@ const Trib__V1__RuleSet *rule_sets_in_force(const struct rule_sets *s, int64_t w
 /* The oldest version above `after` that is in force at wall_ms or will be later; NULL: none. */
 const struct published_rules *rule_sets_next(const struct rule_sets *s, uint64_t after,
 					     int64_t wall_ms);
+
+/* Unpack a row of trib.rule_set, if that key signed it as this version. The result is for
+ * trib__v1__rule_set__free_unpacked(). NULL: it did not. */
+Trib__V1__RuleSet *rule_sets_verify(uint64_t version, ProtobufCBinaryData signed_set,
+				    const uint8_t hq_key[32]);
 
 /* Compile a row of trib.rule_set, if that key signed it as this version. Errors as of
  * rule_version_init(). */

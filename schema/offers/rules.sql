@@ -65,11 +65,42 @@ CREATE OR REPLACE FUNCTION trib.rule_source(top bytea) RETURNS bytea LANGUAGE sq
 	SELECT trib.join_parts(trib.join_parts(top))
 $$;
 
--- Returns the rule file of the rule set with this top. The source begins with that file, which ends at the first NUL.
-CREATE OR REPLACE FUNCTION trib.rule_file(top bytea) RETURNS jsonb LANGUAGE sql STABLE STRICT AS $$
-	WITH source AS MATERIALIZED (SELECT trib.rule_source(top) || '\x00'::bytea AS bytes)
-	SELECT convert_from(substr(bytes, 1, position('\x00'::bytea IN bytes) - 1), 'UTF8')::jsonb FROM source
+-- Returns whether all parts of a rule set are stored. Unlike trib.rule_source(), it reads only those of the index.
+CREATE OR REPLACE FUNCTION trib.has_parts(top bytea) RETURNS boolean LANGUAGE sql STABLE STRICT AS $$
+	SELECT coalesce(bool_and(EXISTS (SELECT FROM trib.rule_part p WHERE p.hash = n.hash OFFSET 0)), false)
+	FROM trib.part_names(trib.join_parts(top)) n
 $$;
+
+-- Returns the rule file of the rule set with this top, or null if a part is missing. The source begins with that file,
+-- which ends at the first NUL. Grants wait while a set is published, so this does not read the catalog behind it.
+CREATE OR REPLACE FUNCTION trib.rule_file(top bytea) RETURNS jsonb LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+	name bytea;
+	part bytea;
+	pieces bytea[] := '{}';
+	ends integer;
+BEGIN
+	IF NOT trib.has_parts(top) THEN
+		RETURN NULL;
+	END IF;
+	FOR name IN SELECT hash FROM trib.part_names(trib.join_parts(top)) ORDER BY ordinal LOOP
+		SELECT bytes INTO part FROM trib.rule_part WHERE hash = name;
+		ends := position('\x00'::bytea IN part);
+		pieces := pieces || CASE ends WHEN 0 THEN part ELSE substr(part, 1, ends - 1) END;
+		EXIT WHEN ends > 0;
+	END LOOP;
+	RETURN (
+		SELECT convert_from(string_agg(p.bytes, '' ORDER BY p.n), 'UTF8')::jsonb
+		FROM unnest(pieces) WITH ORDINALITY p(bytes, n)
+	);
+END
+$$;
+
+-- Returns what a change is about, as trib.rule_change has it. All rows and cells of an SKU are one object.
+CREATE OR REPLACE FUNCTION trib.changed_object(sku text, section text, id text, setting text)
+RETURNS text
+LANGUAGE sql IMMUTABLE
+	RETURN coalesce('article:' || sku, section || ':' || id, 'setting:' || setting);
 
 -- Returns the rows of trib.rule_budget for the rule set with this top.
 CREATE OR REPLACE FUNCTION trib.budgets_of(version bigint, top bytea)
@@ -93,14 +124,24 @@ CREATE OR REPLACE FUNCTION trib.coupon_rules_of(top bytea) RETURNS text[] LANGUA
 $$;
 
 -- Saves the names in a JSON array of {kind, id, name, name_en}, unless a newer rule set has named the same thing.
+-- It skips a name that stays, because even an ON CONFLICT that updates nothing locks the row, which writes WAL.
 CREATE OR REPLACE FUNCTION trib.save_display_names(of_version bigint, names jsonb) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.display_name AS old (kind, id, zh, en, version)
-	SELECT DISTINCT ON (n.kind, n.id) n.kind, n.id, coalesce(n.name, n.name_en), coalesce(n.name_en, n.name),
-		of_version
-	FROM ROWS FROM (jsonb_to_recordset(names) AS (kind text, id text, name text, name_en text))
-		WITH ORDINALITY n(kind, id, name, name_en, position)
-	WHERE n.id IS NOT NULL AND coalesce(n.name, n.name_en) IS NOT NULL
-	ORDER BY n.kind, n.id, n.position
+	SELECT given.*, of_version
+	FROM (
+		SELECT DISTINCT ON (n.kind, n.id) n.kind, n.id,
+			coalesce(n.name, n.name_en) AS zh, coalesce(n.name_en, n.name) AS en
+		FROM ROWS FROM (jsonb_to_recordset(names) AS (kind text, id text, name text, name_en text))
+			WITH ORDINALITY n(kind, id, name, name_en, position)
+		WHERE n.id IS NOT NULL AND coalesce(n.name, n.name_en) IS NOT NULL
+		ORDER BY n.kind, n.id, n.position
+	) given
+	WHERE NOT EXISTS (
+		SELECT
+		FROM trib.display_name d
+		WHERE (d.kind, d.id, d.zh, d.en) = (given.kind, given.id, given.zh, given.en)
+			AND (d.version > 0 OR of_version = 0)
+	)
 	ON CONFLICT (kind, id) DO UPDATE
 	SET zh = excluded.zh, en = excluded.en, version = excluded.version
 	WHERE old.version <= excluded.version
@@ -148,6 +189,16 @@ BEGIN
 	SELECT zh, en INTO n FROM trib.display_name WHERE kind = of_kind AND id = of_id;
 	RETURN jsonb_build_object('zh', coalesce(n.zh, of_id), 'en', coalesce(n.en, of_id));
 END
+$$;
+
+-- Returns the names of all things whose ids are among the texts of a JSON value, as {"KIND:ID": {"zh", "en"}}. With
+-- these, a page can put rules into words without their rule file.
+CREATE OR REPLACE FUNCTION trib.names_in(value jsonb, kinds text[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT coalesce(jsonb_object_agg(d.kind || ':' || d.id, jsonb_build_object('zh', d.zh, 'en', d.en)), '{}')
+	FROM trib.display_name d
+	WHERE d.kind = ANY (kinds) AND d.id = ANY (ARRAY(
+		SELECT found #>> '{}' FROM jsonb_path_query(value, 'strict $.** ? (@.type() == "string")') found
+	))
 $$;
 
 -- Returns whether the coupons of a rule are void, because the rule set in force lacks it. coupon_rule() says the same

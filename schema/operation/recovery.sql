@@ -303,14 +303,16 @@ CREATE OR REPLACE FUNCTION trib.take_rules(b trib.back) RETURNS void LANGUAGE sq
 	WHERE NOT EXISTS (SELECT FROM trib.rule_set WHERE version = b.version)
 	ON CONFLICT DO NOTHING;
 
-	INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, coupon_rules, starts_at, effective_at)
+	INSERT INTO trib.rule_set (
+		version, name, signed, source, reason, parts, coupon_rules, starts_at, effective_at, is_recovered
+	)
 	VALUES (
 		b.version, coalesce(b.name, ''), b.signed,
 		coalesce(convert_from(b.bytes, 'UTF8'), ''),
 		'recovered after the database was restored',
 		b.parts, trib.coupon_rules_of(b.parts),
 		to_timestamp(nullif(b.starts_s, 0)) AT TIME ZONE 'UTC',
-		to_timestamp(b.at_ms / 1000.0)
+		to_timestamp(b.at_ms / 1000.0), true
 	)
 	ON CONFLICT DO NOTHING;
 

@@ -57,7 +57,7 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		('trib', 'lost', 'member_records', '{member_change, phone_change}'),
 		('trib', 'lost', 'paid_by_hand', '{hq_payout}'),
 		('trib', 'lost', 'privacy_notice', '{privacy_notice}'),
-		('trib', 'lost', 'proposals', '{proposal}'),
+		('trib', 'lost', 'proposals', '{proposal, rule_change}'),
 		('trib', 'lost', 'quotas', '{quota_setting, quota_change}'),
 		('trib', 'lost', 'releases', '{released, receipt_left}'),
 		('trib', 'lost', 'report_logins', '{region_role}'),

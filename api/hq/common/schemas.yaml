@@ -506,8 +506,9 @@ components:
           description: >-
             Why it was not done: a code of the kind `failure` in `api/words.json`, or a technical message for the
             sysadmin.
-        detail: {type: string, description: 'With `rules_refused`: the mistake, in English.'}
+        detail: {type: string, description: 'With `rules_refused` and `changed_meanwhile`, in English.'}
         detail_zh: {type: string, description: '`detail` in Chinese.'}
+        conflict: {$ref: '#/components/schemas/RuleChange', description: 'With `changed_meanwhile`.'}
         closed: {type: integer}
         written_off: {type: integer, description: In fen.}
         refunded_to_payer:
@@ -541,6 +542,7 @@ components:
         param: {type: string}
         detail: {type: string}
         detail_zh: {type: string}
+        conflict: {$ref: '#/components/schemas/RuleChange', description: 'With `changed_meanwhile`.'}
 
     Coverage:
       type: object
@@ -576,6 +578,34 @@ components:
       properties:
         name: {type: [string, 'null']}
         phone: {type: [string, 'null']}
+
+    RuleChange:
+      type: object
+      description: >-
+        A change of one thing. It names a rule by `section` and `id`, a `setting`, a row of the catalog by `sku` and
+        `stores`, or a cell by these two and its `column`. With only `after`, it moves a rule or a row.
+      properties:
+        section:
+          type: string
+          enum: [prices, promotions, points, top_ups, memberships, packages, tiers, account_types]
+        id: {type: string}
+        setting: {type: string, description: 'Another key of the rule file, such as `points_pay` or `counter.footer`.'}
+        sku: {type: string}
+        stores: {type: string, description: As the catalog has this cell. Absent for the general row.}
+        column: {type: string, description: 'Any but `sku` and `stores`, such as `price_yuan`.'}
+        old:
+          description: >-
+            A whole rule, a setting's value, a row as an object of its other cells, or a cell's text. Null means that
+            there is none. A next price that has begun counts as the row's `price_yuan`.
+        new: {description: As `old`.}
+        after:
+          type: [object, 'null']
+          description: >-
+            Place it after the rule `{id}` or the row `{sku, stores}`, or with null first. Without this field, it keeps
+            its place, and a new one comes last.
+        now: {description: 'Only in answers: the value that HQ has found in place of `old`.'}
+        version: {type: integer, description: 'Only in `kept`, as is `starts_at`: the version that waits.'}
+        starts_at: {type: string}
 
     Warnings:
       type: array
@@ -801,6 +831,17 @@ components:
         rule_name: {$ref: '#/components/schemas/Text', description: "Of those coupons, or of a campaign's."}
         first: {type: integer, description: The serial number of the first code.}
         ids: {type: array, items: {type: string}, description: Of the refunds that are to be decided.}
+        rule_changes:
+          type: array
+          items: {$ref: '#/components/schemas/RuleChange'}
+          description: Of a list of changes, as are the next three. See ChangePreview.
+        change_count: {type: integer}
+        kept: {type: array, items: {$ref: '#/components/schemas/RuleChange'}}
+        base_version: {type: integer}
+        names:
+          type: object
+          description: 'Of what those changes refer to, by `article:SKU`, `category:ID`, `tier:ID` and `account_type:ID`.'
+          additionalProperties: {$ref: '#/components/schemas/Text'}
         ring: {type: integer}
         version: {type: string, description: That the ring's hosts are to install.}
         hosts:

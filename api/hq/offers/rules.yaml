@@ -67,7 +67,12 @@ paths:
                   description: "When it begins, in each store's own time: 2026-12-01T09:00."
                   minLength: 1
                   maxLength: 64
-                version: {type: integer, minimum: 1, format: int64}
+                version:
+                  type: integer
+                  minimum: 1
+                  format: int64
+                  description: >-
+                    Publish only as this version. It is required if the newest one came from changes or from a recovery.
                 dry_run: {type: boolean, description: Change nothing.}
               additionalProperties: false
       responses:
@@ -251,7 +256,7 @@ paths:
     post:
       operationId: storeRuleParts
       tags: [Rules]
-      summary: Send parts of a large rule set before it is published
+      summary: Send parts of a large rule set or of a long list of changes
       x-title: [上传规则文件, Upload a rule file]
       x-rights: [rules, propose]
       x-handler: call_store_rule_parts
@@ -271,7 +276,14 @@ paths:
                   items: {type: string, description: Up to 16 KiB in base64., minLength: 1, maxLength: 21848}
               additionalProperties: false
       responses:
-        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Nothing'}}}}
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [names]
+                properties: {names: {type: string, description: 'The SHA-256 of each part, concatenated, in base64.'}}
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
@@ -320,6 +332,9 @@ components:
         stores: {type: integer}
         stores_running: {type: integer}
         run_by: {type: string}
+        proposal: {type: integer, description: 'The one that has made it, if any.'}
+        proposed_by: {type: string}
+        approved_by: {type: string}
         rules: {type: [object, 'null']}
         rollout: {type: array, items: {$ref: '#/components/schemas/Rollout'}}
 
@@ -353,6 +368,7 @@ components:
       required: [items, as_of]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/RuleSet'}}
+        in_force: {type: integer, description: The newest version whose time has come in all stores; or 0.}
         as_of: {type: string, format: date-time}
 
     TopUpOverlap:

@@ -59,10 +59,18 @@ int rule_version_init_read(const Trib__V1__RuleSet *published, const struct rule
 	return r;
 }
 
+bool rule_version_has_source(const Trib__V1__RuleSet *published, const uint8_t *source, size_t len)
+{
+	uint8_t hash[RULE_HASH_BYTES];
+
+	rule_hash(source, len, hash);
+	return published->source_hash.len == sizeof(hash) &&
+	       memcmp(published->source_hash.data, hash, sizeof(hash)) == 0;
+}
+
 int rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source, size_t len,
 		      struct rule_version *ret, char *err)
 {
-	uint8_t hash[RULE_HASH_BYTES];
 	struct rule_file *file;
 	int r;
 
@@ -70,9 +78,7 @@ int rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source,
 		return rule_version_init_read(published, NULL, ret, err);
 	if (published->format > RULES_FORMAT)
 		return fail(ERR_INVALID, err, "this program is too old for these rules");
-	rule_hash(source, len, hash);
-	if (published->source_hash.len != sizeof(hash) ||
-	    memcmp(published->source_hash.data, hash, sizeof(hash)) != 0)
+	if (!rule_version_has_source(published, source, len))
 		return fail(ERR_INVALID, err, "the parts are not what HQ signed");
 	r = rule_source_read(source, len, &file, err);
 	if (r < 0)

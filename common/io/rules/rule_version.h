@@ -12,6 +12,9 @@ struct rule_version { /* zero is empty */
 	uint32_t format; /* that a program needs to run it: see RULES_FORMAT */
 };
 
+/* Whether this is the source that a signed set in parts names. */
+bool rule_version_has_source(const Trib__V1__RuleSet *published, const uint8_t *source, size_t len);
+
 /* Compile the RuleSet that HQ signed. If it has `parts`, source is what they make up. Borrows all.
  * ERR_INVALID or ERR_FULL (memory ran out), with one line in err (RULES_ERROR_BYTES). */
 int MUST_CHECK rule_version_init(const Trib__V1__RuleSet *published, const uint8_t *source,

@@ -694,9 +694,9 @@ class Chain:
         it needs no approval on a chain that has dual approval."""
         self.sql("SELECT trib.set_quota(NULL, NULL, '', 'none', NULL, 'time runs faster here')")
 
-    def publish_rules(self, path):
+    def publish_rules(self, path, *options):
         """Make the rules of a file those of the chain; returns their version."""
-        return self.tribctl("rules", "publish", os.path.abspath(path), *REASON)["version"]
+        return self.tribctl("rules", "publish", os.path.abspath(path), *options, *REASON)["version"]
 
     def kill(self, node):
         """End a daemon with SIGKILL; returns when it is gone."""

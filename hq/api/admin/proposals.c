@@ -225,7 +225,8 @@ static void propose(struct call *c, const struct proposal_kind *kind, const char
 		    const char *subject, json_t *terms, const char *reason)
 {
 	const struct caller *who = api_caller(c->req);
-	bool is_alone = api_admin_decides_alone(who, kind) || !users_has_approver_for(who->name);
+	bool is_alone = api_admin_decides_alone(who, kind) || !users_has_approver_for(who->name) ||
+			(kind->follows_dual_approval && !api_needs_approval(c->req));
 	json_t *contents = json_pack("{s:s, s:s, s:s, s:o, s:s, s:s, s:s?}", "kind", kind->name,
 				     "subject", subject, "action", action, "terms", terms, "reason",
 				     reason, "proposed_by", who->name, "approved_by",

@@ -83,6 +83,10 @@ p.terms - 'source' - 'sealed' - 'accounts' || jsonb_strip_nulls(jsonb_build_obje
 	'item_name', CASE p.kind WHEN 'transfer' THEN
 		coalesce(trib.display_name_of('rule', p.terms->>'rule'), trib.display_name_of('tier', p.terms->>'tier'))
 	END,
+	'names', CASE p.kind WHEN 'rule_changes' THEN trib.names_in(
+		jsonb_build_array(p.terms->'rule_changes', p.terms->'kept', p.outcome),
+		'{article, category, tier, account_type}'
+	) END,
 	'reason', p.reason, 'by', p.proposed_by, 'at', trib.rfc3339(p.proposed_at),
 	'state', p.state,
 	'decided_by', p.decided_by, 'decided_at', trib.rfc3339(p.decided_at),

@@ -9,7 +9,6 @@
  *
  * A reader's connection fetches and a thread computes, in turns. So the loop only passes the work on, and a
  * draft belongs to one thread at a time. */
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,12 +73,6 @@ static void rule_draft_finish(void *draft)
 	free(d->top.data);
 }
 
-/* We keep the draft if no thread starts, and never abandon one that runs. */
-static void keep(void *job)
-{
-	(void)job;
-}
-
 static void start(struct rule_draft *d, const struct background_job *how, const PGresult *rows)
 {
 	PQclear(d->rows);
@@ -98,23 +91,6 @@ static json_t *both_languages(const char *en)
 
 	return text != NULL ? text :
 			      json_pack("{s:s, s:s}", "zh", "内容有误", "en", "it has a mistake");
-}
-
-static const char *base_list(const struct rule_draft *d, const char *name, size_t *ret_len)
-{
-	const char *at = (const char *)d->base, *found = NULL;
-
-	/* Pieces of odd number are names; see rule_source.h. */
-	for (size_t used = 0, piece = 0; used < d->base_len; piece++) {
-		*ret_len = strnlen(at + used, d->base_len - used);
-		if (found != NULL)
-			return at + used;
-		if (piece % 2 == 1 && *ret_len == strlen(name) &&
-		    memcmp(at + used, name, *ret_len) == 0)
-			found = name;
-		used += *ret_len + 1;
-	}
-	return NULL;
 }
 
 /* Join the pieces of an edited list: new texts, and ranges [from, to] of the base's bytes. So a small change
@@ -152,8 +128,8 @@ static char *read_list(void *ctx, const char *name, size_t *ret_len, char *err)
 
 	if (text != NULL)
 		*ret_len = strlen(text);
-	else
-		text = base_list(d, name, ret_len);
+	else if (d->base_len > 0)
+		text = rule_source_list(d->base, d->base_len, name, ret_len);
 	if (text != NULL && json_is_array(given)) {
 		r = join_pieces(given, text, *ret_len, &joined);
 		text = joined.len > 0 ? (const char *)joined.data : "";
@@ -257,7 +233,7 @@ static void next_page(void *job);
 
 static void on_page(struct call *c, const PGresult *rows)
 {
-	static const struct background_job how = { price_page, next_page, keep };
+	static const struct background_job how = { price_page, next_page, background_keep };
 
 	start(c->state, &how, rows);
 }
@@ -314,7 +290,6 @@ static void on_runs(struct call *c, const PGresult *rows)
 
 static void on_stored(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	char top[2 * RULE_TOP_MAX_BYTES];
 	struct rule_draft *d = ctx;
 
 	(void)rows;
@@ -322,9 +297,7 @@ static void on_stored(void *ctx, int err, const PGresult *rows, const char *mess
 		api_reply_failed(d->call->req, err, message);
 		return;
 	}
-	sodium_bin2base64(top, sizeof(top), d->top.data, d->top.len,
-			  sodium_base64_VARIANT_ORIGINAL);
-	call_reply(d->call, json_pack("{s:s}", "parts", top));
+	call_reply(d->call, json_pack("{s:o}", "parts", api_base64(d->top.data, d->top.len)));
 }
 
 void api_reply_rule_mistake(struct http_request *req, const char *param, const char *why)
@@ -387,7 +360,7 @@ static void on_compiled(void *job)
 
 static void on_base(struct call *c, const PGresult *rows)
 {
-	static const struct background_job how = { compile, on_compiled, keep };
+	static const struct background_job how = { compile, on_compiled, background_keep };
 
 	start(c->state, &how, rows);
 }

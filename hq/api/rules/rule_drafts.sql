@@ -10,5 +10,5 @@ FROM (
 	UNION ALL
 	SELECT terms#>>'{source,rules}', decode(terms#>>'{source,parts}', 'base64')
 	FROM trib.proposal
-	WHERE id = @lists_of_proposal::int8 AND kind = 'rules'
+	WHERE id = @lists_of_proposal::int8 AND kind IN ('rules', 'rule_changes')
 ) s;

@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "common/io/rules/rule_words.h"
+#include "common/io/xalloc.h"
 #include "hq/api/rules/rules.h"
 #include "hq/api/gate.h"
+#include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/approvals/approvals.h"
@@ -129,20 +131,33 @@ static void count_rollout(const struct hqd *h, uint64_t version, json_int_t *ret
 
 static json_t *rules_json(struct call *c, const PGresult *r, int row)
 {
+	uint64_t version = (uint64_t)pg_int(r, row, RULES_VERSION);
 	json_int_t all, running;
+	json_t *item;
 
-	count_rollout(c->h, (uint64_t)pg_int(r, row, RULES_VERSION), &all, &running);
-	return json_pack("{s:o, s:s, s:s, s:s, s:o, s:I, s:I, s:o}", "version",
-			 api_int(r, row, RULES_VERSION), "name", pg_text(r, row, RULES_NAME),
-			 "reason", pg_text(r, row, RULES_REASON), "published_at",
+	count_rollout(c->h, version, &all, &running);
+	item = json_pack("{s:I, s:s, s:s, s:s, s:o, s:I, s:I, s:o}", "version", (json_int_t)version,
+			 "name", pg_text(r, row, RULES_NAME), "reason",
+			 pg_text(r, row, RULES_REASON), "published_at",
 			 pg_text(r, row, RULES_PUBLISHED), "starts_at",
 			 api_text(r, row, RULES_STARTS), "stores", all, "stores_running", running,
-			 "run_by", run_by(c->h, (uint64_t)pg_int(r, row, RULES_VERSION)));
+			 "run_by", run_by(c->h, version));
+	if (!pg_null(r, row, RULES_PROPOSAL))
+		(void)json_object_update_new(
+			item,
+			json_pack("{s:o, s:o, s:o}", "proposal", api_int(r, row, RULES_PROPOSAL),
+				  "proposed_by", api_text(r, row, RULES_PROPOSED_BY), "approved_by",
+				  api_text(r, row, RULES_APPROVED_BY)));
+	return item;
 }
 
 static void on_listed(struct call *c, const PGresult *rows)
 {
-	call_reply(c, call_list_of(c, rows, rules_json));
+	json_t *list = call_list_of(c, rows, rules_json);
+	uint64_t in_force = rule_sets_due_version(&c->h->rule_sets, hq_wall_ms());
+
+	(void)json_object_set_new(list, "in_force", json_integer((json_int_t)in_force));
+	call_reply(c, list);
 }
 
 void call_list_rules(struct call *c)
@@ -193,8 +208,7 @@ void call_show_proposed_source(struct call *c)
 
 /* ---- publishing ---- */
 
-/* Returns how many bytes it has; 0: it is no base64 of 1 to cap bytes. */
-static size_t from_base64(const json_t *text, uint8_t *ret, size_t cap)
+size_t api_from_base64(const json_t *text, uint8_t *ret, size_t cap)
 {
 	size_t len;
 
@@ -213,19 +227,34 @@ static void on_stored(void *ctx, int err, const PGresult *rows, const char *mess
 	if (err != 0)
 		api_reply_failed(c->req, err, message);
 	else
-		call_reply(c, json_object());
+		call_reply(c, json_pack("{s:O}", "names", call_json(c, "names")));
+}
+
+json_t *api_base64(const uint8_t *bytes, size_t len)
+{
+	size_t size = sodium_base64_encoded_len(len, sodium_base64_VARIANT_ORIGINAL);
+	char *text = xmalloc(size);
+	json_t *json = json_string(
+		sodium_bin2base64(text, size, bytes, len, sodium_base64_VARIANT_ORIGINAL));
+
+	free(text);
+	return json;
 }
 
 void call_store_rule_parts(struct call *c)
 {
 	const json_t *list = call_json(c, "parts");
-	uint8_t part[RULE_PART_MAX_BYTES];
+	uint8_t part[RULE_PART_MAX_BYTES],
+		*names = call_alloc(c, json_array_size(list) * RULE_HASH_BYTES);
 	struct sqltext parts = { 0 };
 	char name[32];
 	size_t i, len;
 
-	for (i = 0; (len = from_base64(json_array_get(list, i), part, sizeof(part))) > 0; i++)
+	for (i = 0; (len = api_from_base64(json_array_get(list, i), part, sizeof(part))) > 0; i++) {
 		sqltext_item_bytes(&parts, part, len);
+		rule_hash(part, len, names + i * RULE_HASH_BYTES);
+	}
+	call_set(c, "names", api_base64(names, i * RULE_HASH_BYTES));
 	sqltext_array_end(&parts);
 	snprintf(name, sizeof(name), "parts[%zu]", i);
 	if (i < json_array_size(list))
@@ -285,7 +314,7 @@ void call_publish_rules(struct call *c)
 	uint8_t top[RULE_TOP_MAX_BYTES];
 	const struct rules_request r = {
 		.json = call_json(c, "rules"),
-		.top = { from_base64(call_json(c, "parts"), top, sizeof(top)), top },
+		.top = { api_from_base64(call_json(c, "parts"), top, sizeof(top)), top },
 		.starts_s = call_has(c, "at") ? rule_time_parse(call_text(c, "at")) : 0,
 		.version = (uint64_t)call_int(c, "version"),
 		.reason = call_text(c, "reason"),

@@ -5,11 +5,21 @@
 CASE WHEN parts IS NULL THEN convert_to(source, 'UTF8') ELSE trib.rule_source(parts) END
 
 -- name: rules(version)
--- columns: version, name, reason, published, starts, source
--- One rule set, with its source. Without @version: the newest rule sets, without their sources.
-SELECT version, name, reason, trib.rfc3339(published_at), to_char(starts_at, 'YYYY-MM-DD"T"HH24:MI'),
-	CASE WHEN @version::bigint IS NOT NULL THEN {RULE_SOURCE} END
-FROM trib.rule_set
+-- columns: version, name, reason, published, starts, source, proposal, proposed_by, approved_by
+-- One rule set, with its source and the proposal that has made it.
+-- Without @version: the newest rule sets, without their sources.
+SELECT version, name, r.reason, trib.rfc3339(published_at), to_char(starts_at, 'YYYY-MM-DD"T"HH24:MI'),
+	CASE WHEN @version::bigint IS NOT NULL THEN {RULE_SOURCE} END,
+	p.id, p.proposed_by, p.decided_by
+FROM trib.rule_set r
+LEFT JOIN LATERAL (
+	SELECT id, proposed_by, decided_by FROM trib.proposal WHERE id = r.proposal
+	UNION ALL
+	SELECT id, proposed_by, decided_by
+	FROM trib.proposal
+	WHERE kind = 'rules' AND subject = r.version::text AND outcome->>'version' = subject
+	LIMIT 1
+) p ON true
 WHERE @version::bigint IS NULL OR version = @version::bigint
 ORDER BY version DESC
 LIMIT 1000;
@@ -27,7 +37,7 @@ SELECT replace(encode({RULE_SOURCE}, 'base64'), chr(10), ''), {SIGNED}
 FROM (
 	SELECT *, terms#>>'{source,rules}' AS source, decode(terms#>>'{source,parts}', 'base64') AS parts
 	FROM trib.proposal
-	WHERE id = @id::bigint AND kind = 'rules'
+	WHERE id = @id::bigint AND kind IN ('rules', 'rule_changes')
 ) p;
 
 -- name: store_offers
@@ -65,11 +75,6 @@ offers AS (
 			)
 	) applies
 	WHERE applies.codes IS NOT NULL OR r.rule->>'stores' IS NULL AND r.rule->>'regions' IS NULL
-),
-texts AS (
-	SELECT DISTINCT found #>> '{}' AS id
-	FROM offers
-	CROSS JOIN jsonb_path_query(rule, 'strict $.** ? (@.type() == "string")') found
 )
 SELECT jsonb_build_object(
 	'as_of', trib.rfc3339(now()),
@@ -77,9 +82,5 @@ SELECT jsonb_build_object(
 		SELECT coalesce(jsonb_object_agg(section, rules), '{}')
 		FROM (SELECT section, jsonb_agg(rule ORDER BY n) AS rules FROM offers GROUP BY section) s
 	),
-	'names', (
-		SELECT coalesce(jsonb_object_agg(d.kind || ':' || d.id, trib.display_name_of(d.kind, d.id)), '{}')
-		FROM trib.display_name d
-		WHERE d.kind IN ('article', 'category') AND d.id IN (SELECT id FROM texts)
-	)
+	'names', trib.names_in((SELECT jsonb_agg(rule) FROM offers), '{article, category}')
 );

@@ -8,10 +8,11 @@
 #include "common/io/json_text.h"
 #include "common/io/rules/rule_words.h"
 #include "hq/io/approvals/permits.h"
-#include "hq/io/down/rules.h"
+#include "hq/io/down/rules_change.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/cards/adjust.h"
 #include "hq/io/quotas/quota_watch.h"
+#include "hq/io/reports/report_sums.h"
 #include "hq/io/approvals/approvals.sql.h"
 
 /* ---- rules ---- */
@@ -28,6 +29,8 @@ static json_t *rules_refused(const char *mistake)
 static void on_published(void *ctx, const struct rules_result *r)
 {
 	(void)ctx;
+	report_sums_wake(
+		NULL); /* which saves the articles' names, for the next proposal about them */
 	if (r->err == 0)
 		proposals_end(json_pack("{s:I}", "version", (json_int_t)r->version));
 	else if (r->param != NULL || r->err == ERR_INVALID)
@@ -77,6 +80,55 @@ const struct proposal_kind rules_proposals = {
 	.rights = RIGHT_RULES,
 	.actions = (const char *const[]){ "publish", NULL },
 	.carry_out = carry_out_rules,
+};
+
+static json_t *changed_meanwhile(const struct rules_change_result *r)
+{
+	return json_pack("{s:s, s:O, s:o, s:o}", "why", "changed_meanwhile", "conflict",
+			 r->conflict, "detail",
+			 json_sprintf("this has changed meanwhile: %s", r->published.message),
+			 "detail_zh",
+			 json_sprintf("申请提交后此项已被改动：%s", r->published.message));
+}
+
+static void on_changed(void *ctx, const struct rules_change_result *r)
+{
+	if (r->conflict != NULL)
+		proposals_end(changed_meanwhile(r));
+	else if (r->published.err == 0 && r->n_applied == 0)
+		proposals_end(json_pack("{s:i}", "changed", 0));
+	else
+		on_published(ctx, &r->published);
+}
+
+static void on_list(void *proposal, int err, const PGresult *rows, const char *message)
+{
+	const struct proposal *p = proposal;
+
+	if (err != 0 || !pg_null(rows, 0, CHANGE_LIST_OUTCOME))
+		proposals_carried_out(NULL, err, rows, message);
+	else
+		rules_change(
+			p->h,
+			&(struct rules_change_request){ .list = pg_text(rows, 0, CHANGE_LIST_LIST),
+							.hash = p->subject,
+							.proposal = p->id,
+							.reason = p->reason },
+			on_changed, NULL);
+}
+
+static void carry_out_changes(const struct proposal *p)
+{
+	db_query(p->h->decisions, change_list_sql, 2, (const char *const[]){ p->subject, p->id },
+		 on_list, (void *)(uintptr_t)p);
+}
+
+const struct proposal_kind rule_change_proposals = {
+	.name = "rule_changes",
+	.rights = RIGHT_RULES,
+	.follows_dual_approval = true,
+	.actions = (const char *const[]){ "change_rules", NULL },
+	.carry_out = carry_out_changes,
 };
 
 /* ---- quotas ---- */

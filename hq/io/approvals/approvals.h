@@ -12,6 +12,11 @@
  * text or `parts`, and the `warnings` that its author got. */
 extern const struct proposal_kind rules_proposals;
 
+/* CG1 The subject names a list in trib.rule_change by its hash, so the MAC covers the list, and many can wait. The
+ * terms are for the approver: `change_count`, the first `rule_changes`, those that waiting versions have `kept` out,
+ * the `warnings`, and the `source` that the list has made of `base_version`. */
+extern const struct proposal_kind rule_change_proposals;
+
 /* The subject names the quota and whose it is, such as "issued store 0101". Terms: `limit`, which
  * is a number, "none" or "default"; `quota`, without which all quotas change; at most one of
  * `store`, `user` and `scope`; and `until`, the last day of a temporary limit. */

@@ -12,6 +12,20 @@ END
 FROM trib.rule_set r, trib.proposal p
 WHERE r.version = @version::int8 AND p.id = @proposal::int8
 
+-- name: change_list(list, proposal)
+-- columns: outcome, list
+-- The outcome of a proposal of changes if HQ has published them before a restart, and otherwise null; and its list.
+SELECT (
+		SELECT jsonb_build_object('version', version)
+		FROM trib.rule_set
+		WHERE proposal = @proposal::int8
+		ORDER BY version
+		LIMIT 1
+	),
+	'[' || coalesce(string_agg(change::text, ',' ORDER BY n), '') || ']'
+FROM trib.rule_change
+WHERE list = @list::text
+
 -- name: repeated(subject, _, kind, terms, reason, proposed_by)
 -- The obstacle to an adjustment; see proposal_kind.obstacle_sql. A user who got no answer will try again, and must not
 -- adjust the balance twice.

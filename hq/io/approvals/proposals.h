@@ -27,6 +27,7 @@ struct proposal_kind {
 	const char *name; /* of its subjects */
 	unsigned rights; /* of whoever sees, makes or decides such a proposal */
 	bool needs_user; /* the administrator's token never does */
+	bool follows_dual_approval; /* while that is off, the proposer decides alone, although others could approve */
 
 	/* The subject is a user's name. The administrator may propose this, and needs approval too.
 	 * Like all user management, it works while the books are unverified. */

@@ -50,7 +50,8 @@ void rule_rows_load(struct hqd *h, const PGresult *rows)
 			.version = (uint64_t)pg_int(rows, i, RULE_ROWS_VERSION),
 			.starts_s = pg_int(rows, i, RULE_ROWS_STARTS_S),
 			.effective_ms = pg_int(rows, i, RULE_ROWS_EFFECTIVE_MS),
-			.is_in_parts = pg_bool(rows, i, RULE_ROWS_IS_IN_PARTS)
+			.is_in_parts = pg_bool(rows, i, RULE_ROWS_IS_IN_PARTS),
+			.is_from_file = pg_bool(rows, i, RULE_ROWS_IS_FROM_FILE)
 		};
 		struct published_rules *p = rule_sets_add(&h->rule_sets, &row);
 		ProtobufCBinaryData set;

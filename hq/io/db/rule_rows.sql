@@ -1,12 +1,13 @@
 -- name: rule_rows
--- columns: signed, source, version, starts_s, effective_ms, is_in_parts
+-- columns: signed, source, version, starts_s, effective_ms, is_in_parts, is_from_file
 -- Lists all versions of the rules, with the contents of those that are in force or will be.
 SELECT CASE WHEN is_live THEN signed END,
 	CASE WHEN is_live THEN trib.rule_source(parts) END,
 	version,
 	extract(epoch FROM starts_at)::int8,
 	(extract(epoch FROM coalesce(effective_at, published_at)) * 1000)::int8,
-	parts IS NOT NULL
+	parts IS NOT NULL,
+	proposal IS NULL AND NOT is_recovered
 FROM (
 	SELECT *, version >= (
 		SELECT coalesce(max(version), 0)

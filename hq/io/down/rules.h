@@ -1,7 +1,11 @@
 /* Publishes rule sets: checks each one, gives it a version, signs it, and sends it to every store.
  *
  * A plain set that fits into one down message and begins at once is sent in the transaction that
- * publishes it. rules_deliver.c sends any other set afterwards, in parts. */
+ * publishes it. rules_deliver.c sends any other set afterwards, in parts.
+ *
+ * Invariants
+ *   CG6  If the newest version came from changes or from a recovery, a file must name the version that it is to
+ *        become. Otherwise a file that its author has kept since before would undo them unnoticed. */
 #ifndef TRIB_HQ_RULES_H
 #define TRIB_HQ_RULES_H
 
@@ -15,9 +19,29 @@
 #define RULES_MAX_SIGNED (ENTRY_MAX_BYTES - 256)
 #define RULES_MAX_WAITING 4 /* versions that have not begun; each costs every store memory */
 
-struct rules_request { /* all is borrowed for the call */
+/* A set in parts that is compiled, but has no number yet. Zero is empty. */
+struct rules_draft {
+	struct rule_file *file; /* owned */
+	struct rule_bytes top; /* owned */
+	uint8_t source_hash[RULE_HASH_BYTES];
+	int64_t starts_s, effective_ms; /* as in struct published_rules; 0: at once */
+};
+
+/* Compile a source, and set the draft's file and hash. Any thread may call it. ERR_INVALID or ERR_FULL, with one line
+ * in `why` (RULES_ERROR_BYTES). */
+int MUST_CHECK rules_draft_read(struct rules_draft *d, const uint8_t *source, size_t len,
+				char *why);
+void rules_draft_finish(struct rules_draft *d);
+
+struct rules_request { /* all is borrowed for the call, except that the drafts are taken */
 	const json_t *json; /* a rule file without price lists; or NULL, and */
-	ProtobufCBinaryData top; /* that of a source whose parts are in the database */
+	ProtobufCBinaryData top; /* that of a source whose parts are in the database; or else */
+	/* what changes have made of the version in force and of each one that waits, with their parts in the database.
+	 * They get consecutive numbers in one transaction. */
+	struct rules_draft *drafts;
+	size_t n_drafts;
+	const char *names; /* rule_names_list() of the first draft */
+	const char *proposal; /* the id of the changes' proposal; NULL in a dry run */
 	int64_t starts_s; /* in store time; 0: at once */
 	uint64_t version; /* that it must get; 0: any */
 	const char *reason;
@@ -28,7 +52,7 @@ struct rules_result {
 	int err; /* as in book_op.done */
 	const char *param; /* not NULL: this part of the request is at fault */
 	const char *message;
-	uint64_t version;
+	uint64_t version; /* of the first set */
 	uint32_t format; /* that a store needs to run it; 0: it is a plain set */
 	uint64_t overtaken[RULES_MAX_WAITING]; /* versions that waited, and now never begin */
 	size_t n_overtaken;

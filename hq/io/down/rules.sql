@@ -1,4 +1,4 @@
--- name: insert_rule_set(version, name, signed, source, reason, parts, starts_s, effective_ms, closed_holders)
+-- name: insert_rule_set(version, name, signed, source, reason, parts, starts_s, effective_ms, closed_holders, proposal)
 -- Publishes a rule set. A set without @parts goes out in the same transaction, so it is marked as sent to every active
 -- store whose down log is verified.
 WITH sent AS (
@@ -11,12 +11,15 @@ WITH sent AS (
 	SELECT * FROM trib.budgets_of(@version::bigint, @parts::bytea)
 	ON CONFLICT DO NOTHING
 )
-INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, coupon_rules, starts_at, effective_at)
+INSERT INTO trib.rule_set (
+	version, name, signed, source, reason, parts, coupon_rules, starts_at, effective_at, proposal
+)
 SELECT @version::bigint, @name::text, @signed::bytea, @source::text, @reason::text, @parts::bytea,
 	trib.coupon_rules_of(@parts::bytea),
-	to_timestamp(@starts_s::bigint) AT TIME ZONE 'UTC', to_timestamp(@effective_ms::bigint / 1000.0)
+	to_timestamp(@starts_s::bigint) AT TIME ZONE 'UTC', to_timestamp(@effective_ms::bigint / 1000.0),
+	@proposal::bigint
 -- This holds unless PostgreSQL has crashed since it stored the parts.
-WHERE @parts::bytea IS NULL OR trib.rule_source(@parts::bytea) IS NOT NULL
+WHERE @parts::bytea IS NULL OR trib.has_parts(@parts::bytea)
 
 -- name: upload(parts, starts_s)
 -- columns: source, effective_ms

@@ -379,7 +379,7 @@ def _(case):
 @action("Look at rules, try them", "查看和试算规则")
 def _(case):
     return ["GET budgets", "GET rules", "GET rules/2", "GET rules/2/source", f"GET proposals/{case.proposed_rules}",
-            f"GET proposals/{case.proposed_rules}/source",
+            f"GET proposals/{case.proposed_rules}/source", "GET rule-changes?sku=tea",
             "GET receipts?since=2020-01-01", "GET receipts/0101?incarnation=1&from=1&to=9",
             ("POST rule-trials", {"file": json.dumps(rules()["rules"]), "day": "2020-01-01"})]
 
@@ -388,6 +388,8 @@ def _(case):
 def _(_case):
     return [("POST rule-parts", {"parts": ["e30="]}), ("POST rules", {**rules(), "dry_run": True}),
             ("POST catalog-files", {"file": base64.b64encode(b"Name,Price\nTea,5\n").decode()}),
+            ("POST rule-changes", {"changes": [{"setting": "counter.footer", "old": None, "new": "Thank you"}],
+                                   "reason": "test", "dry_run": True}),
             ("POST rule-drafts", {"file": json.dumps(rules()["rules"])}), ("POST rules", rules())]
 
 

@@ -1,0 +1,390 @@
+#include "hq/io/down/rules_change.h"
+
+#include <sodium.h>
+#include <stdio.h>
+
+#include "common/io/background.h"
+#include "common/io/json_text.h"
+#include "common/io/rules/rule_changes.h"
+#include "common/io/utf8.h"
+#include "common/io/xalloc.h"
+#include "hq/io/clock.h"
+#include "hq/io/down/rule_names.h"
+#include "hq/io/down/rules_change.sql.h"
+
+#define VERSIONS_MAX (1 + RULES_MAX_WAITING)
+
+/* What the changes of a chain without rules begin with. The console shows the same. */
+static const char no_rules[] = "{\"name\": \"base\", \"account_types\": [{\"name\": \"default\"}]}";
+
+struct change {
+	struct hqd *h;
+	void (*done)(void *ctx, const struct rules_change_result *result);
+	void *ctx;
+	char *list, *hash, *proposal, *reason; /* owned; as in the request */
+	int64_t now_ms;
+	int32_t today;
+	uint64_t next_version;
+	struct {
+		uint64_t version;
+		int64_t starts_s;
+	} live[VERSIONS_MAX]; /* the version in force, and then those that wait */
+	size_t n_live;
+	PGresult *rows; /* owned: their sources */
+
+	/* What the thread makes. All is owned. */
+	struct rules_draft drafts[VERSIONS_MAX];
+	size_t n_drafts;
+	json_t *applied;
+	json_t *stored; /* a set of the names of parts, which the database has or is about to get */
+	struct sqltext parts; /* those that it lacks */
+	struct rule_bytes top;
+	char *names;
+	struct rules_change_result result;
+	char why[RULES_ERROR_BYTES];
+};
+
+static void finish(struct change *c, int err, const char *message)
+{
+	c->result.published.err = err;
+	c->result.published.message = message;
+	c->done(c->ctx, &c->result);
+	for (size_t i = 0; i < VERSIONS_MAX; i++)
+		rules_draft_finish(&c->drafts[i]);
+	json_decref(c->result.conflict);
+	json_decref(c->result.first);
+	json_decref(c->result.kept);
+	json_decref(c->stored);
+	sqltext_finish(&c->parts);
+	PQclear(c->rows);
+	free(c->top.data);
+	free(c->names);
+	free(c->list);
+	free(c->hash);
+	free(c->proposal);
+	free(c->reason);
+	free(c);
+}
+
+/* `why` may be c->why. Returns false. */
+static bool refuse(struct change *c, const char *param, const char *why)
+{
+	c->result.published.param = param;
+	if (why != c->why)
+		snprintf(c->why, sizeof(c->why), "%s", why);
+	return false;
+}
+
+static bool refuse_unverified(struct change *c, uint64_t version)
+{
+	snprintf(c->why, sizeof(c->why),
+		 "HQ cannot verify version %llu of the rules; publish a rule file first",
+		 (unsigned long long)version);
+	return refuse(c, "rules", c->why);
+}
+
+/* ---- in a thread ---- */
+
+/* For free(). SQL's NULL is empty. */
+static ProtobufCBinaryData bytes_of(const struct change *c, size_t row, int column)
+{
+	ProtobufCBinaryData b = { 0 };
+
+	if (!pg_null(c->rows, (int)row, column) &&
+	    pg_bytes_dup(c->rows, (int)row, column, &b.data, &b.len) < 0)
+		abort(); /* the column is a bytea */
+	return b;
+}
+
+/* Returns whether the part is new. */
+static bool note_part(struct change *c, const uint8_t hash[RULE_HASH_BYTES])
+{
+	size_t n = json_object_size(c->stored);
+
+	(void)json_object_setn_nocheck(c->stored, (const char *)hash, RULE_HASH_BYTES, json_true());
+	return json_object_size(c->stored) > n;
+}
+
+static int add_part(void *change, const uint8_t *part, size_t len)
+{
+	struct change *c = change;
+	uint8_t hash[RULE_HASH_BYTES];
+
+	rule_hash(part, len, hash);
+	if (note_part(c, hash))
+		sqltext_item_bytes(&c->parts, part, len);
+	return 0;
+}
+
+/* CG2 HQ has listed the versions by the starts in the database, so those must be the signed ones too. */
+static bool is_as_listed(const struct change *c, size_t i, const Trib__V1__RuleSet *set)
+{
+	bool is_due = set->starts_s == 0 || set->effective_ms <= c->now_ms;
+
+	return set->starts_s == c->live[i].starts_s && is_due == (i == 0);
+}
+
+/* Append the source of a live version to *to, and give a draft the start of one that waits. */
+static bool read_source(struct change *c, size_t i, struct rule_bytes *to)
+{
+	ProtobufCBinaryData signed_set = bytes_of(c, i, LIVE_SOURCES_SIGNED),
+			    source = bytes_of(c, i, LIVE_SOURCES_SOURCE),
+			    names = bytes_of(c, i, LIVE_SOURCES_PART_NAMES);
+	Trib__V1__RuleSet *set =
+		rule_sets_verify(c->live[i].version, signed_set, c->h->keys.sign_pub);
+	bool is_good = set != NULL && is_as_listed(c, i, set);
+
+	if (is_good && !set->has_parts)
+		is_good = set->source.len > 0 &&
+			  rule_bytes_add(to, set->source.data, set->source.len) == 0;
+	else if (is_good)
+		is_good = rule_version_has_source(set, source.data, source.len) &&
+			  rule_bytes_add(to, source.data, source.len) == 0;
+	if (is_good && i > 0) {
+		c->drafts[i].starts_s = set->starts_s;
+		c->drafts[i].effective_ms = set->effective_ms;
+	}
+	for (size_t at = 0; at + RULE_HASH_BYTES <= names.len; at += RULE_HASH_BYTES)
+		(void)note_part(c, names.data + at);
+	trib__v1__rule_set__free_unpacked(set, NULL);
+	free(signed_set.data);
+	free(source.data);
+	free(names.data);
+	return is_good || refuse_unverified(c, c->live[i].version);
+}
+
+static bool apply(struct change *c, size_t i, const json_t *changes,
+		  struct rule_changes_result *ret)
+{
+	struct rule_bytes source = { 0 };
+	bool is_good = c->n_live > 0 ? read_source(c, i, &source) :
+				       rule_bytes_add(&source, no_rules, strlen(no_rules)) == 0;
+
+	if (is_good && rule_changes_apply(source.data, source.len, changes, c->today, ret) < 0)
+		is_good = refuse(c, "rules", "they make up more than 64 MiB");
+	free(source.data);
+	return is_good;
+}
+
+static bool add_draft(struct change *c, const struct rule_bytes *source)
+{
+	struct rules_draft *d = &c->drafts[c->n_drafts++];
+
+	if (rules_draft_read(d, source->data, source->len, c->why) < 0)
+		return refuse(c, "rules", c->why);
+	if (rule_source_cut(source->data, source->len, add_part, c, &d->top) < 0)
+		abort();
+	return true;
+}
+
+/* Name the thing and what it is now, as in `A1 price_yuan = "26"`. */
+static void describe_conflict(struct change *c, const json_t *conflict)
+{
+	static const char *const fields[] = {
+		"setting", "section", "id", "sku", "stores", "column"
+	};
+	char *now = xcheck(json_dumps(json_object_get(conflict, "now"), JSON_ENCODE_ANY));
+	struct sqltext text = { 0 };
+
+	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+		if (*json_text(conflict, fields[i]) != '\0')
+			sqltext_addf(&text, "%s ", json_text(conflict, fields[i]));
+	}
+	sqltext_addf(&text, "= %s", now);
+	snprintf(c->why, sizeof(c->why), "%.*s", (int)utf8_cut(text.data, sizeof(c->why) - 1),
+		 text.data);
+	sqltext_finish(&text);
+	free(now);
+}
+
+/* False: there is nothing to publish. */
+static bool change_in_force(struct change *c, const json_t *changes)
+{
+	struct rule_changes_result r = { 0 };
+	bool is_good = apply(c, 0, changes, &r);
+
+	c->result.conflict = json_incref(json_array_get(r.conflicts, 0));
+	if (c->result.conflict != NULL)
+		describe_conflict(c, c->result.conflict);
+	c->applied = json_incref(r.applied);
+	is_good = is_good && c->result.conflict == NULL && json_array_size(r.applied) > 0 &&
+		  add_draft(c, &r.source);
+	rule_changes_finish(&r);
+	return is_good;
+}
+
+/* CG4 It gets only the changes that had an effect. For the others, its value was its own already. */
+static bool change_waiting(struct change *c, size_t i)
+{
+	struct rule_changes_result r = { 0 };
+	bool is_good = apply(c, i, c->applied, &r);
+	json_t *kept;
+	size_t k;
+
+	if (is_good && !(is_good = add_draft(c, &r.source)))
+		snprintf(
+			c->why, sizeof(c->why),
+			"they do not fit version %llu, which waits for its time; publish it again, or call it off",
+			(unsigned long long)c->live[i].version);
+	json_array_foreach(r.conflicts, k, kept)
+	{
+		(void)json_object_update_new(
+			kept,
+			json_pack("{s:I, s:s}", "version", (json_int_t)c->live[i].version,
+				  "starts_at", pg_text(c->rows, (int)i, LIVE_SOURCES_STARTS_AT)));
+		if (json_array_size(c->result.kept) < RULES_CHANGES_SHOWN)
+			(void)json_array_append(c->result.kept, kept);
+	}
+	rule_changes_finish(&r);
+	return is_good;
+}
+
+static void hash_list(struct change *c)
+{
+	uint8_t hash[RULE_HASH_BYTES];
+
+	rule_hash(c->list, strlen(c->list), hash);
+	sodium_bin2hex(c->result.hash, sizeof(c->result.hash), hash, sizeof(hash));
+}
+
+/* A change without effect is left out. The approver could not see it, and it might have one later. */
+static void describe(struct change *c)
+{
+	const struct rules_draft *d = &c->drafts[0];
+
+	free(c->list);
+	c->result.list = c->list = xcheck(json_dumps(c->applied, JSON_COMPACT));
+	hash_list(c);
+	c->result.n_applied = json_array_size(c->applied);
+	for (size_t i = 0; i < c->result.n_applied && i < RULES_CHANGES_SHOWN; i++)
+		(void)json_array_append(c->result.first, json_array_get(c->applied, i));
+	if (rule_bytes_add(&c->top, d->top.data, d->top.len) < 0)
+		abort();
+	c->result.top = (ProtobufCBinaryData){ c->top.len, c->top.data };
+	c->names = rule_names_list(d->file);
+}
+
+static void work(void *job)
+{
+	struct change *c = job;
+	json_t *changes = json_loads(c->list, JSON_REJECT_DUPLICATES, NULL);
+	bool is_good;
+
+	hash_list(c);
+	if (c->hash != NULL && strcmp(c->hash, c->result.hash) != 0)
+		is_good = refuse(c, "changes", "the stored list is not the one that was approved");
+	else if (rule_changes_check(changes, c->why) < 0)
+		is_good = refuse(c, "changes", c->why);
+	else
+		is_good = change_in_force(c, changes);
+	for (size_t i = 1; i < c->n_live && is_good; i++)
+		is_good = change_waiting(c, i);
+	if (is_good)
+		describe(c);
+	json_decref(changes);
+	json_decref(c->applied); /* here, because freeing a long list would hold up the loop */
+}
+
+/* ---- on the loop ---- */
+
+static void on_published(void *ctx, const struct rules_result *r)
+{
+	struct change *c = ctx;
+
+	if (r->param != NULL && strcmp(r->param, "version") == 0) {
+		finish(c, ERR_AGAIN, "other rules were published meanwhile");
+		return;
+	}
+	c->result.published = *r;
+	finish(c, r->err, r->message);
+}
+
+static void on_stored(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct change *c = ctx;
+	const struct rules_request request = { .drafts = c->drafts,
+					       .n_drafts = c->n_drafts,
+					       .names = c->names,
+					       .proposal = c->proposal,
+					       .version = c->proposal != NULL ? c->next_version : 0,
+					       .reason = c->reason,
+					       .is_dry_run = c->proposal == NULL };
+
+	(void)rows;
+	if (err < 0)
+		finish(c, err, message);
+	else
+		rules_publish(c->h, &request, on_published, c);
+}
+
+static void on_worked(void *job)
+{
+	struct change *c = job;
+
+	if (c->result.published.param != NULL || c->result.conflict != NULL) {
+		finish(c, ERR_INVALID, c->why);
+	} else if (c->result.n_applied == 0) {
+		finish(c, 0, NULL);
+	} else {
+		sqltext_array_end(&c->parts);
+		rules_store_parts(c->h, &c->parts, on_stored, c);
+	}
+}
+
+static void on_sources(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	static const struct background_job how = { work, on_worked, background_keep };
+	struct change *c = ctx;
+
+	if (err < 0) {
+		finish(c, err, message);
+		return;
+	}
+	c->rows = pg_copy(rows);
+	if (background_start(c->h->loop, &how, c) == NULL)
+		finish(c, ERR_AGAIN, "no thread can be started");
+}
+
+/* False: the database lacks the newest version, or has more that wait than HQ publishes. */
+static bool list_versions(struct change *c, struct sqltext *ret)
+{
+	const struct published_rules *p;
+	uint64_t last = 0;
+
+	while ((p = rule_sets_next(&c->h->rule_sets, last, c->now_ms)) != NULL &&
+	       c->n_live < VERSIONS_MAX) {
+		last = c->live[c->n_live].version = p->version;
+		c->live[c->n_live++].starts_s = p->starts_s;
+		sqltext_item_int(ret, (int64_t)last);
+	}
+	sqltext_array_end(ret);
+	c->result.base_version = c->live[0].version;
+	return last == c->h->rules_version || refuse_unverified(c, c->h->rules_version);
+}
+
+void rules_change(struct hqd *h, const struct rules_change_request *request,
+		  void (*done)(void *ctx, const struct rules_change_result *result), void *ctx)
+{
+	struct change *c = xmalloc(sizeof(*c));
+	struct sqltext versions = { 0 };
+
+	*c = (struct change){ .h = h,
+			      .done = done,
+			      .ctx = ctx,
+			      .list = xstrdup(request->list),
+			      .hash = xstrdup_or_null(request->hash),
+			      .proposal = xstrdup_or_null(request->proposal),
+			      .reason = xstrdup(request->reason),
+			      .now_ms = hq_wall_ms(),
+			      .today = hq_today(),
+			      .next_version = rules_next_version(h),
+			      .stored = xcheck(json_object()),
+			      .result.first = xcheck(json_array()),
+			      .result.kept = xcheck(json_array()) };
+	if (list_versions(c, &versions))
+		db_query(h->db, live_sources_sql, 1, (const char *const[]){ versions.data },
+			 on_sources, c);
+	else
+		finish(c, ERR_INVALID, c->why);
+	sqltext_finish(&versions);
+}
