@@ -1,4 +1,4 @@
-// The Articles screen: the catalog of the newest rules, and its editor. A change is a new version of the rules.
+// The Articles screen: the catalog of the rules in force, and its editor.
 import { ElButton, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { load } from '../api.js'
@@ -14,12 +14,12 @@ import {
   rowOf,
   tableOf,
 } from './catalog-file.js'
-import { draft, ensureDraft } from '../offers/draft.js'
+import { beginChanges, draft } from '../offers/draft.js'
 import { Editor } from '../offers/editor.js'
 import { scaled } from '../offers/fields.js'
 import { Pending } from '../offers/list.js'
 import { sourceReader } from '../offers/source.js'
-import { readNewest } from '../offers/versions.js'
+import { readRules } from '../offers/versions.js'
 import { DataTable } from '../parts/data-table.js'
 import { State } from '../parts/marks.js'
 import { storeName } from '../parts/names.js'
@@ -94,11 +94,11 @@ function Table({ text = NEW_CATALOG, search }) {
 const List = {
   setup() {
     const sources = sourceReader()
-    const state = load(options => readNewest(sources, options))
+    const state = load(options => readRules(sources, options))
     const search = ref('')
 
     function edit(data) {
-      ensureDraft(data)
+      beginChanges(data.inForce)
       go('/articles', { edit: 1 })
     }
 
@@ -107,7 +107,7 @@ const List = {
       return html`<${Page} title=${t('商品', 'Articles')} of=${state}>
         ${{
           actions: data => [
-            html`<${ElButton} onClick=${() => saveCatalog(catalogOf(data.newest) ?? NEW_CATALOG)}>
+            html`<${ElButton} onClick=${() => saveCatalog(catalogOf(data.inForce) ?? NEW_CATALOG)}>
               ${t('下载商品目录', 'Download catalog')}
             <//>`,
             may('propose') &&
@@ -123,7 +123,7 @@ const List = {
                 value=${search.value}
                 onInput=${({ target }) => (search.value = target.value)}
               />
-              <${Table} text=${catalogOf(data.newest)} search=${search.value} />
+              <${Table} text=${catalogOf(data.inForce)} search=${search.value} />
             </section>
           `,
         }}

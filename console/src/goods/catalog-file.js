@@ -11,6 +11,8 @@ export const columns = () => ({
   name_en: t('英文名称', 'English name'),
   category: t('类别', 'Category'),
   price_yuan: t('售价（元）', 'Price (yuan)'),
+  next_price_yuan: t('新售价（元）', 'Next price (yuan)'),
+  next_from: t('调价日期', 'Next price from'),
   member_price_yuan: t('会员价（元）', 'Member price (yuan)'),
   unit: t('单位', 'Unit'),
   barcodes: t('条码', 'Barcodes'),
@@ -23,6 +25,13 @@ export const columns = () => ({
   min_stock: t('最低库存', 'Minimum stock'),
   first_count: t('期初库存', 'First count'),
   on_sale: t('在售', 'On sale'),
+})
+
+/* Also those that the table has no column for. `catalog_columns.c` must know each of these titles. */
+export const columnTitles = () => ({
+  ...columns(),
+  category_name: t('类别显示名', 'Category label'),
+  category_name_en: t('类别英文名', 'English category label'),
 })
 
 /* The columns that say yes or no, and what an empty cell means. */
@@ -96,6 +105,8 @@ export const categoriesIn = cell =>
     .map(one => one.trim())
     .filter(Boolean)
 
+export const storesIn = cell => cell.split(/[ ,;|，；、\u3000]+/).filter(Boolean)
+
 /* A row's cell, with categories by their names. */
 export function shownCell(row, key, categories) {
   if (key === 'category') return categoryName(categories, row(key))
@@ -121,6 +132,57 @@ export function withCells(table, indexes, cells) {
     )
   }
   return textOf({ ...table, lines })
+}
+
+/* CG5 The text in which each next price that has begun by `today` is the row's price. HQ does the same to a row before
+ * it changes it. */
+export function settled(text, today) {
+  const table = tableOf(text)
+  if (!table.headings.includes('next_from')) return text
+  const lines = table.lines.map((line, i) => {
+    const row = i > 0 && /\d{4}-/.test(line) && rowOf(table, i)
+    if (!row || !row('next_from').trim() || row('next_from').trim() > today) return line
+    const cells = { price_yuan: row('next_price_yuan'), next_price_yuan: '', next_from: '' }
+    return lineOf(table.headings.map(key => cells[key] ?? row(key)))
+  })
+  return textOf({ ...table, lines })
+}
+
+/* A Map from a row's SKU and stores to `{name, cells}`, as HQ's changes have them. HQ drops only these blanks. */
+function rowsByName(text = NEW_CATALOG) {
+  const { lines, headings } = tableOf(text)
+  const rows = lines.slice(1).map(line => {
+    const all = cellsOf(line).map((cell, i) => [headings[i], cell.replace(/^[ \t]+|[ \t]+$/g, '')])
+    const { sku, stores, ...cells } = Object.fromEntries(all.filter(([, cell]) => cell))
+    return [`${sku}\n${stores ?? ''}`, { name: { sku, stores }, cells }]
+  })
+  return new Map(rows.filter(([, row]) => row.name.sku))
+}
+
+const cellChanges = (name, before, after) =>
+  Object.keys({ ...before, ...after })
+    .filter(column => before[column] !== after[column])
+    .map(column => ({ ...name, column, old: before[column] ?? '', new: after[column] ?? '' }))
+
+/* The changes for `POST /v1/rule-changes` that make one catalog of another. Either may be undefined. A row keeps its
+ * place if it was behind all rows that have kept theirs. New rows at the end need no place. */
+export function rowChanges(textBefore, text) {
+  if (text === textBefore) return []
+  const [before, after] = [textBefore, text].map(rowsByName)
+  const positions = new Map([...before.keys()].map((key, i) => [key, i]))
+  const last = [...after.keys()].findLastIndex(key => before.has(key))
+  const removed = [...before].filter(([key]) => !after.has(key))
+  let reached = -1
+  let previous = null
+  const others = [...after].flatMap(([key, { name, cells }], i) => {
+    const place = { after: previous }
+    const isMoved = positions.get(key) < reached
+    previous = name
+    if (!before.has(key)) return [{ ...name, old: null, new: cells, ...(i < last && place) }]
+    reached = Math.max(reached, positions.get(key))
+    return [...cellChanges(name, before.get(key).cells, cells), ...(isMoved ? [{ ...name, ...place }] : [])]
+  })
+  return [...removed.map(([, { name, cells }]) => ({ ...name, old: cells, new: null })), ...others]
 }
 
 /* The text as the pieces that the server joins: new lines, and ranges of the bytes of `base`, which it has. */

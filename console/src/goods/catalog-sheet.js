@@ -5,7 +5,7 @@ import { post } from '../api.js'
 import { encodeUpload } from '../finance/inputs.js'
 import { errorInWords } from '../parts/reasons.js'
 import { saveTextsXlsx } from '../parts/save.js'
-import { columns, rowOf, tableOf, textOf } from './catalog-file.js'
+import { columnTitles, columns, rowOf, tableOf, textOf } from './catalog-file.js'
 
 /* Returns `{name, catalog, mistakes, notes}`. The catalog gets the line ends of `base`, so that its unchanged lines
  * need not be sent again. */
@@ -33,15 +33,10 @@ export function Imported({ of: { name, mistakes, notes } }) {
   </div>`
 }
 
-/* The file also has the columns that the catalog lacks, so it serves as a template. `catalog_columns.c` must know each
- * of these titles. */
+/* The file also has the columns that the catalog lacks, so it serves as a template. */
 export function saveCatalog(text) {
   const table = tableOf(text)
-  const titles = {
-    ...columns(),
-    category_name: t('类别显示名', 'Category label'),
-    category_name_en: t('类别英文名', 'English category label'),
-  }
+  const titles = columnTitles()
   const keys = [...new Set([...table.headings.filter(Boolean), ...Object.keys(columns())])]
   const rows = table.lines.slice(1).map((_, i) => keys.map(rowOf(table, i + 1)))
   return saveTextsXlsx('catalog', [keys.map(key => titles[key] ?? key), ...rows])

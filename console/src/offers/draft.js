@@ -1,5 +1,4 @@
-// The version of the rules that the user is editing, on the page Offers or Articles, and the changes that pages make
-// to it.
+// The copy of the rules that an open form edits, on the page Offers or Articles, and the changes that pages make to it.
 import { ref, toRaw } from '../libraries.js'
 import { t } from '../language.js'
 import { newId } from '../parts/new-id.js'
@@ -9,13 +8,13 @@ import { parse, write } from './source.js'
 
 const BODY_MAX_BYTES = 2 ** 20 - 4096 // the server's limit, minus space for a receipt
 const FIRST_TEXT = '{"name": "base", "account_types": [{"name": "default"}]}'
-const NO_RULES = { text: FIRST_TEXT, file: JSON.parse(FIRST_TEXT), lists: {}, from: {} }
 
-/* The draft is kept while the user visits other screens. `newest` is the version that was newest when the draft was
- * begun, and `lists` are new price lists. */
+/* What HQ applies the changes of a chain without rules to. */
+export const NO_RULES = { text: FIRST_TEXT, file: JSON.parse(FIRST_TEXT), lists: {}, stored: {}, from: {} }
+
+/* It ends when its form closes, so nothing that a user has abandoned is submitted later. `lists` are new price lists,
+ * and `before` is the source that it is compared with. */
 export const draft = ref(null)
-
-addEventListener('beforeunload', event => draft.value && event.preventDefault())
 
 export const isTooLarge = body => new Blob([JSON.stringify(body)]).size > BODY_MAX_BYTES
 
@@ -31,25 +30,26 @@ export function writeText() {
   draft.value.text = write(toRaw(draft.value.file))
 }
 
-/* `before` is the source of the newest version. If that version has a future start time, the draft gets the same time.
- * Otherwise publishing a small change would start all of that version's rules at once. */
-export function newDraft(versions, before, source = before ?? NO_RULES) {
+/* Begins a form's draft with the source of the rules in force. Only its differences from that source are submitted. */
+export function beginChanges(source = NO_RULES) {
+  const text = fitted(source.text)
+  draft.value = { text, file: parse(text), lists: {}, source, before: source, firstText: text }
+}
+
+/* Begins a draft that is submitted as a whole file. `before` is the source of the newest version. If that version has a
+ * future start time, the draft gets the same time. Otherwise it would start all of that version's rules at once. */
+export function beginFile(versions, before, source = before ?? NO_RULES) {
   const at = versions[0]?.state === 'waiting' ? versions[0].starts_at.replace('T', ' ') : ''
   const file = parse(source.text)
   const isBase = file?.name === 'base'
   if (isBase) file.name = t('营销规则', 'Offers')
   const text = isBase ? write(file) : fitted(source.text)
-  return { text, file, lists: {}, at, source, versions, newest: versions[0]?.version ?? 0, before }
+  const newest = versions[0]?.version ?? 0
+  draft.value = { isFile: true, text, file, lists: {}, source, before, firstText: text, at, versions, newest }
 }
 
-export function beginDraft(versions, before, source) {
-  draft.value = newDraft(versions, before, source)
-}
-
-/* Continues the draft, or else begins one with what readNewest() has returned. */
-export function ensureDraft({ versions, newest }) {
-  if (!draft.value) beginDraft(versions, newest)
-}
+export const isEdited = ({ text, firstText, lists }) =>
+  JSON.stringify(parse(text)) !== JSON.stringify(parse(firstText)) || Object.keys(lists).length > 0
 
 /* Adds a copy of `model`, which is one of the section's `kinds`, and returns its id. */
 export function addRule(file, section, model) {
@@ -88,8 +88,8 @@ export function updateDefaultNames(file, before) {
     const earlier = new Map(rulesOf(before, section).map(rule => [rule.id, rule]))
     for (const [i, rule] of rulesOf(toRaw(file), section).entries()) {
       const was = earlier.get(rule.id)
-      const isEdited = was?.name && was.name === rule.name && JSON.stringify(was) !== JSON.stringify(rule)
-      if (isEdited && was.name === defaultName(section, was, { file: before, lists: {} }))
+      const isChanged = was?.name && was.name === rule.name && JSON.stringify(was) !== JSON.stringify(rule)
+      if (isChanged && was.name === defaultName(section, was, { file: before, lists: {} }))
         rulesOf(file, section)[i].name = defaultName(section, rule, { file, lists: {} })
     }
   }

@@ -1,13 +1,14 @@
-// The editor of a rule file. The user edits either sentences with fields or the file's text. Both views modify the same
-// file, which is never rebuilt from the sentences. So a rule or key that no sentence covers is preserved.
+// The editor of one offer, of the articles, or of a whole rule file. It edits a copy of the file, which is never rebuilt
+// from the sentences. So a rule or key that no sentence covers is preserved. Only the editor of a whole file also shows
+// its text, and submits all of it. The others submit their changes.
 import {
   ElButton,
-  ElMessageBox,
   ElRadioButton,
   ElRadioGroup,
   computed,
   html,
   onMounted,
+  onUnmounted,
   ref,
   toRaw,
 } from '../libraries.js'
@@ -15,18 +16,20 @@ import { decode } from '../csv.js'
 import { t } from '../language.js'
 import { post } from '../api.js'
 import { openForm } from '../parts/form.js'
-import { notify } from '../parts/notify.js'
+import { askBeforeLeaving, confirmDiscard } from '../parts/leaving.js'
+import { notify, notifyError } from '../parts/notify.js'
 import { go } from '../route.js'
-import { user } from '../session.js'
 import { Catalog, setCatalog } from '../goods/catalog.js'
 import { catalogName, catalogOf, isPriceList, piecesOf } from '../goods/catalog-file.js'
 import { Imported, convertCatalog } from '../goods/catalog-sheet.js'
+import { askToChange, changesBetween, whenRulesApply } from './change-list.js'
 import { Changes } from './changes.js'
-import { draft, findRule, fitted, isTooLarge, setText, updateDefaultNames, writeText } from './draft.js'
+import { draft, findRule, fitted, isEdited, isTooLarge, setText, updateDefaultNames, writeText } from './draft.js'
 import { Sentence, field, say } from './fields.js'
+import { showHistory } from './history.js'
 import { Overlaps } from './overlaps.js'
 import { AllRules, Rule } from './rule-form.js'
-import { labelOf, rulesOf, sections, statusOf } from './sentences.js'
+import { idOf, labelOf, rulesOf, sections, statusOf } from './sentences.js'
 import { parse, save } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
 
@@ -69,7 +72,8 @@ async function open({ target }) {
   for (const file of [...target.files].sort((a, b) => isSheet(a) - isSheet(b))) {
     const text = decode(await file.arrayBuffer())
     if (!draft.value) break
-    if (!isSheet(file)) setText(fitted(text))
+    if (!draft.value.isFile) await importCatalog(file)
+    else if (!isSheet(file)) setText(fitted(text))
     else if (isCatalogFile(file.name, text)) await importCatalog(file)
     else draft.value.lists[file.name] = text
   }
@@ -81,7 +85,7 @@ const sentLists = computed(() => {
   if (!draft.value) return {}
   const { file, lists, source } = draft.value,
     name = catalogName(file)
-  return lists[name] && source.lists[name] ? { ...lists, [name]: piecesOf(lists[name], source.lists[name]) } : lists
+  return lists[name] && source.stored[name] ? { ...lists, [name]: piecesOf(lists[name], source.stored[name]) } : lists
 })
 
 const bodyOf = ({ text, source }) => ({ file: text, lists: sentLists.value, ...source.from })
@@ -101,7 +105,7 @@ const REFUSALS = {
 
 /* Proposes a draft; `body` is what HQ has tried, and `check` its answer. The new version must directly follow the
  * version that the author began with. Otherwise the author could undo a colleague's change without noticing. */
-export async function postRules({ file, newest, at }, body, check, reason) {
+async function postRules({ file, newest, at }, body, check, reason) {
   const hasLists = catalogName(file) || rulesOf(file, { key: 'prices' }).some(rule => 'list' in rule)
   const rules = hasLists ? await post('/rule-drafts', body) : { rules: toRaw(file) }
   return post('/rules', {
@@ -127,39 +131,35 @@ const askToPropose = (check, reason) =>
   openForm({
     title: () => t('提交修改', 'Submit the changes'),
     reason,
-    effect: () =>
-      user.value.rules_need_approval
-        ? t('由另一位审批人批准后才下发到各门店。', 'They roll out to the stores after another user approves them.')
-        : t('提交后立即下发到各门店，无须审批。', 'They roll out to the stores immediately. No approval is needed.'),
+    effect: whenRulesApply,
     submit: ({ reason }) =>
       propose(check, reason).catch(error =>
         Promise.reject(REFUSALS[error.param] ? { message: REFUSALS[error.param] } : error),
       ),
   })
 
-async function discard() {
-  const isConfirmed = await ElMessageBox.confirm(
-    t('您所做的修改将会丢失。', 'Your changes will be lost.'),
-    t('放弃草稿', 'Discard the draft'),
-    { confirmButtonText: t('放弃', 'Discard'), cancelButtonText: t('取消', 'Cancel') },
-  ).catch(() => false)
-  if (isConfirmed) draft.value = null
+function close(path) {
+  draft.value = null
+  go(path)
 }
 
-const Head = ({ title, text, submit }) => html`<header class="page-head">
+const Head = ({ title, accept, text, leave, submit }) => html`<header class="page-head">
   <h1>${title}</h1>
   <div class="page-actions">
-    <label class="file">
-      ${t('导入文件…', 'Import files…')}
-      <input type="file" multiple accept=".json,.csv,.xlsx,.xls" onChange=${open} />
-    </label>
+    ${
+      accept &&
+      html`<label class="file">
+        ${t('导入文件…', 'Import files…')}
+        <input type="file" multiple accept=${accept} onChange=${open} />
+      </label>`
+    }
     ${
       text &&
       html`<button type="button" class="link" onClick=${() => save('rules.json', text)}>
         ${t('下载文件', 'Download file')}
       </button>`
     }
-    <${ElButton} onClick=${discard}>${{ default: () => t('放弃…', 'Discard…') }}<//>
+    <${ElButton} onClick=${leave}>${{ default: () => t('放弃…', 'Discard…') }}<//>
     <${ElButton} type="primary" disabled=${!submit} onClick=${() => submit?.()}>
       ${{ default: () => t('提交…', 'Submit…') }}
     <//>
@@ -173,7 +173,7 @@ const TooLarge = () => html`<p class="note danger">
   )}
 </p>`
 
-/* A draft gets the start of a version that waits, so "End" would otherwise seem to act at once. */
+/* A file's draft gets the start of a version that waits. */
 const Later = ({ at }) => html`<p class="note warning">
   ${t(
     `这些修改到 ${minuteOf(at)} 才生效，在此之前现有优惠照常执行。如需立即生效，请清空生效时间。`,
@@ -213,6 +213,15 @@ const Views = ({ isText, hasForm, choose }) => html`<${ElRadioGroup}
   }}
 <//>`
 
+function HistoryLink({ section, rule }) {
+  const object = section.isSingle ? { setting: section.key } : { section: section.key, id: idOf(section, rule) }
+  return html`<button type="button" class="link" onClick=${() => showHistory(labelOf(section, rule), object)}>
+    ${t('修改记录', 'History')}
+  </button>`
+}
+
+const SHEETS = '.csv,.xlsx,.xls'
+
 /* With `section`, a key of the file, it shows only the `rule` with that id. With `isCatalog`, it shows the articles. */
 export const Editor = {
   props: ['section', 'rule', 'isCatalog'],
@@ -225,6 +234,12 @@ export const Editor = {
     const check = keepTrying(rules)
     const parsed = computed(() => parse(mine.text)) // a copy that Vue does not watch, for all that only reads
     const edited = computed(() => ({ file: parsed.value, lists: { ...mine.source.lists, ...mine.lists } }))
+    const listPath = props.isCatalog ? '/articles' : '/offers'
+    const hasChanges = () => draft.value === mine && isEdited(mine)
+    askBeforeLeaving(hasChanges)
+    onUnmounted(() => {
+      if (draft.value === mine) draft.value = null
+    })
     onMounted(() => props.section && form.value.querySelector('.sentence input')?.select())
 
     /* The text is regenerated only after a change in a field, so text that the user typed keeps its layout. This
@@ -233,6 +248,17 @@ export const Editor = {
       if (!mine.file || JSON.stringify(toRaw(mine.file)) === JSON.stringify(parsed.value)) return
       updateDefaultNames(mine.file, parsed.value)
       writeText()
+    }
+
+    async function leave() {
+      if (!hasChanges() || (await confirmDiscard())) close(listPath)
+    }
+
+    function submit(reason) {
+      if (mine.isFile) return askToPropose(check.answer, reason)
+      const changes = changesBetween(mine.before, edited.value)
+      if (changes.length === 0) return notify(t('还没有任何修改。', 'Nothing has changed yet.'))
+      askToChange({ changes, source: edited.value, reason, done: () => close(listPath) }).catch(notifyError)
     }
 
     function typeText({ target }) {
@@ -249,9 +275,11 @@ export const Editor = {
 
     function fields(one) {
       if (props.isCatalog) return html`<${Catalog} draft=${mine} />`
+      if (!one && props.section)
+        return html`<p class="nothing">${t('提交后即删除。', 'It is removed once you submit.')}</p>`
       if (!one) return html`<${AllRules} file=${mine.file} source=${edited.value} />`
       return html`<ul>
-        <${Rule} file=${mine.file} source=${edited.value} section=${one.section} rule=${one.rule} />
+        <${Rule} file=${mine.file} source=${edited.value} section=${one.section} rule=${one.rule} hasDates=${true} />
       </ul>`
     }
 
@@ -268,16 +296,19 @@ export const Editor = {
       const one = focused()
       const published = one && findRule(before?.file, one.section, props.rule)
       const isEnding = published && statusOf(published) !== 'ended' && statusOf(one.rule) === 'ended'
-      const isWhole = !one && !props.isCatalog
-      const reason = props.isCatalog ? t('修改商品', 'Changes of articles') : one && labelOf(one.section, one.rule)
-      const isOutdated = check.answer && check.answer.newest_version !== mine.newest
+      const isWhole = Boolean(mine.isFile)
+      const offerReason = one ? labelOf(one.section, one.rule) : !isWhole && t('修改优惠', 'Changes of offers')
+      const reason = props.isCatalog ? t('修改商品', 'Changes of articles') : offerReason || ''
+      const isOutdated = isWhole && check.answer && check.answer.newest_version !== mine.newest
       const textLabel = t('规则文件', 'Rule file')
       const findings = html`<${Findings} of=${check} file=${isText ? null : parsed.value} />`
       return html`<section class="page editor">
         <${Head}
           title=${props.isCatalog ? t('编辑商品', 'Edit articles') : t('编辑优惠', 'Edit offers')}
+          accept=${(isWhole && '.json,' + SHEETS) || (props.isCatalog && SHEETS)}
           text=${isWhole && text}
-          submit=${isSound && (() => askToPropose(check.answer, reason))}
+          leave=${leave}
+          submit=${isSound && (() => submit(reason))}
         />
         ${mine.imported && html`<${Imported} of=${mine.imported} />`}
         <div class="stack findings" aria-live="polite" aria-busy=${isBusy}>
@@ -285,21 +316,24 @@ export const Editor = {
           ${unused.map(name => html`<${UnusedList} key=${name} name=${name} remove=${() => delete lists[name]} />`)}
           ${isEnding && html`<${Ending} />`}
           ${mine.at && html`<${Later} at=${mine.at} />`}
-          <${Overtaken} versions=${mine.versions} at=${mine.at} />
+          ${isWhole && html`<${Overtaken} versions=${mine.versions} at=${mine.at} />`}
           ${isOutdated && html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`}
         </div>
         <div class=${props.isCatalog ? 'stack' : 'columns'}>
           <section class="card" ref=${form} onInput=${rewrite} onChange=${rewrite} onClick=${rewrite}>
-            <div class="section-head">
-              <${VersionFields} of=${mine} hasName=${isWhole && Boolean(file)} />
-              ${one && html`<a class="unbroken" href="#/offers?edit=1">${t('全部规则', 'All rules')}</a>`}
-              ${isWhole && html`<${Views} isText=${isText} hasForm=${Boolean(file)} choose=${chooseView} />`}
-            </div>
+            ${
+              isWhole &&
+              html`<div class="section-head">
+                <${VersionFields} of=${mine} hasName=${Boolean(file)} />
+                <${Views} isText=${isText} hasForm=${Boolean(file)} choose=${chooseView} />
+              </div>`
+            }
             ${
               isText
                 ? html`<textarea aria-label=${textLabel} spellcheck="false" value=${text} onInput=${typeText} />`
                 : fields(one)
             }
+            ${published && html`<${HistoryLink} section=${one.section} rule=${published} />`}
           </section>
           <div class="stack">
             ${

@@ -13,14 +13,16 @@ import { actionsColumn } from '../parts/row-actions.js'
 import { go, route } from '../route.js'
 import { may, user } from '../session.js'
 import { Budgets } from './budgets.js'
+import { summaryOf } from './change-words.js'
 import { CouponCounts } from './coupon-counts.js'
-import { addRule, draft, endRule, ensureDraft, findRule, writeText } from './draft.js'
+import { addRule, beginChanges, draft, endRule, findRule, writeText } from './draft.js'
 import { addPromise, couponOf, editPromise, endPromise, promiseInWords, readPromises } from './promises.js'
 import { idOf, inWords, kindOf, labelOf, rulesOf, sections, statusOf, storeNow } from './sentences.js'
 import { sourceReader } from './source.js'
-import { openProposals, readNewest, unlessLost } from './versions.js'
+import { openProposals, readRules } from './versions.js'
 
 const SHOWN_MAX = 50 // offers, until the user asks for all
+const PENDING_MAX = 3
 const ENDING_DAYS = 7
 const DAY_MS = 86_400_000
 /* These clauses have their own columns, or matter only to finance. */
@@ -126,11 +128,9 @@ function editRule(section, id) {
   go('/offers', { edit: 1, section: section.key, rule: id })
 }
 
-/* A draft whose text is no rule file must be corrected first. */
 function withDraft(data, change) {
-  ensureDraft(data)
-  if (draft.value.file) change(draft.value.file)
-  else go('/offers', { edit: 1 })
+  beginChanges(data.inForce)
+  change(draft.value.file)
 }
 
 const promiseActions = (data, { promise: { campaign, paused_by: pausedBy }, tab }) => [
@@ -141,7 +141,9 @@ const promiseActions = (data, { promise: { campaign, paused_by: pausedBy }, tab 
   ],
 ]
 
-function actionsOf(data, { id, section, tab }) {
+/* Forms change the rules in force, so an offer that only a scheduled version has is changed in that version's file. */
+function actionsOf(data, { id, section, tab, from }) {
+  if (from) return [[t('查看', 'View'), () => go('/offers', { version: data.versions[0].version })]]
   const edit = () => withDraft(data, () => editRule(section, id))
   const end = () =>
     withDraft(data, file => {
@@ -217,20 +219,24 @@ const Notice = ({
   <a href=${`#${path}?${new URLSearchParams(query)}`}>${link}</a>
 </p>`
 
-/* What is not in force yet: the user's own draft, proposals, and scheduled versions. */
+const awaiting = () => t('待审批：', 'Awaiting approval: ')
+
+/* What is not in force yet: proposals, and scheduled versions. */
 export const Pending = ({ of: data }) => [
-  draft.value &&
+  ...data.changes
+    .slice(0, PENDING_MAX)
+    .map(p => html`<${Notice} key=${p.id} title=${awaiting()} text=${summaryOf(p)} query=${{ proposal: p.id }} />`),
+  data.changes.length > PENDING_MAX &&
     html`<${Notice}
-      title=${t('您有尚未提交的修改。', 'You have changes that are not submitted.')}
-      query=${{ edit: 1 }}
-      link=${t('继续编辑', 'Continue draft')}
+      title=${awaiting()}
+      text=${t(`另有 ${data.changes.length - PENDING_MAX} 项申请`, `${data.changes.length - PENDING_MAX} more`)}
+      path="/approvals"
     />`,
   ...openProposals(data)
     .filter(proposal => proposal.state === 'proposed')
-    .map(({ id, reason }) => {
-      const title = t('待审批：', 'Awaiting approval: ')
-      return html`<${Notice} key=${id} title=${title} text=${reason} query=${{ proposal: id }} />`
-    }),
+    .map(
+      ({ id, reason }) => html`<${Notice} key=${id} title=${awaiting()} text=${reason} query=${{ proposal: id }} />`,
+    ),
   ...(data.promiseProposals ?? []).map(({ id, campaign }) => {
     const title = t('活动待审批：', 'Campaign awaiting approval: ')
     return html`<${Notice} key=${id} title=${title} text=${campaignName(campaign)} path="/campaigns" />`
@@ -273,14 +279,12 @@ export const OfferList = {
     const sources = sourceReader()
     const state = load(async options => {
       const [rules, budgets, coupons, promises] = await Promise.all([
-        readNewest(sources, options),
+        readRules(sources, options),
         get('/budgets?sort=use', options),
         get('/coupons', options),
         readPromises(options),
       ])
-      const current = rules.versions.find(version => version.state !== 'waiting')
-      const inForce = current && (await unlessLost(sources.version(current.version, options)))
-      return { ...rules, ...promises, current, inForce, budgets, coupons: coupons.items, reload: () => state.reload() }
+      return { ...rules, ...promises, budgets, coupons: coupons.items, reload: () => state.reload() }
     })
     // The list works without this report, which may take long.
     const report = load('/reports/promotions', { isCostly: true })

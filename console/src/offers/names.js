@@ -13,22 +13,28 @@ export const typeId = type => type.id ?? type.name
 /* The name that the author has given, or undefined. */
 export const givenName = rule => inLanguage(...[rule.name, rule.name_en].map(name => (isText(name) ? name : undefined)))
 
-/* Each returns `{ids(), nameOf(id)}`. */
-function named(all, otherwise = String) {
-  const nameOf = id => otherwise(givenName(all.find(one => typeId(one) === id) ?? {}) ?? id)
-  return { ids: () => all.map(typeId), nameOf }
-}
-
-export const tiersOf = source => named(listOf(source, 'tiers'))
-
-export const cardTypesOf = source => named(listOf(source, 'account_types'), cardTypeName)
-
-export const couponsOf = source => named(listOf(source, 'promotions').filter(rule => rule.group === 'coupon'))
-
 function sentName(source, kind, id) {
   const name = source?.names?.[`${kind}:${id}`]
   return name && said(name)
 }
+
+/* Each returns `{ids(), nameOf(id)}`. */
+function named(source, kind, all, otherwise = String) {
+  const nameOf = id =>
+    otherwise(givenName(all.find(one => typeId(one) === id) ?? {}) ?? sentName(source, kind, id) ?? id)
+  return { ids: () => all.map(typeId), nameOf }
+}
+
+export const tiersOf = source => named(source, 'tier', listOf(source, 'tiers'))
+
+export const cardTypesOf = source => named(source, 'account_type', listOf(source, 'account_types'), cardTypeName)
+
+export const couponsOf = source =>
+  named(
+    source,
+    'rule',
+    listOf(source, 'promotions').filter(rule => rule.group === 'coupon'),
+  )
 
 export const categoriesOf = source => ({
   ids: () => [...catalogIndex(catalogOf(source)).categories.keys()],

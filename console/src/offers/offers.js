@@ -2,17 +2,18 @@
 import { ElButton, html } from '../libraries.js'
 import { t, word } from '../language.js'
 import { get, load } from '../api.js'
-import { count, moment } from '../format.js'
+import { count, local, moment } from '../format.js'
 import { saveCatalog } from '../goods/catalog-sheet.js'
 import { catalogOf } from '../goods/catalog-file.js'
+import { ChangeFacts, proposalConflictInWords } from './change-words.js'
 import { Changes } from './changes.js'
-import { beginDraft, draft, ensureDraft } from './draft.js'
+import { beginFile, draft } from './draft.js'
 import { Editor, Overtaken } from './editor.js'
 import { OfferList, StoreOffers } from './list.js'
 import { Overlaps } from './overlaps.js'
 import { save, sourceReader } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
-import { openProposals, readNewest, readVersions, stateOf, unlessLost, versionName } from './versions.js'
+import { openProposals, readRules, readVersions, stateOf, unlessLost, versionName } from './versions.js'
 import { notifyError } from '../parts/notify.js'
 import { DataTable } from '../parts/data-table.js'
 import { Store, State } from '../parts/marks.js'
@@ -53,10 +54,10 @@ const storeTime = time => time?.replace('T', ' ') ?? t('立即', 'Immediately')
 const Versions = {
   setup() {
     const sources = sourceReader()
-    const all = load(options => readNewest(sources, options))
+    const all = load(options => readRules(sources, options))
 
     function edit(data) {
-      ensureDraft(data)
+      beginFile(data.versions, data.newest)
       go('/offers', { edit: 1 })
     }
 
@@ -67,7 +68,7 @@ const Versions = {
             html`<a href="#/offers">${t('全部优惠', 'All offers')}</a>`,
             may('propose') &&
               html`<${ElButton} type="primary" onClick=${() => edit(data)}>
-                ${draft.value ? t('继续编辑', 'Continue draft') : t('新建版本', 'New version')}
+                ${t('新建版本', 'New version')}
               <//>`,
           ],
           default({ versions, proposals }) {
@@ -145,8 +146,8 @@ const Versions = {
                       title: t('申请人 / 审批人', 'Proposed / approved by'),
                       kind: 'text',
                       minor: true,
-                      value: ({ proposal }) =>
-                        proposal ? `${userName(proposal.by)} / ${userName(proposal.decided_by)}` : '—',
+                      value: row =>
+                        row.proposal ? `${userName(row.proposed_by)} / ${userName(row.approved_by)}` : '—',
                     },
                     {
                       title: t('生效门店', 'Stores'),
@@ -228,10 +229,12 @@ function decisionInWords(proposal) {
   return proposal.decided_by === proposal.by ? t('撤回', 'Withdrawn') : t('驳回', 'Rejected')
 }
 
+const failureOf = p => (p.outcome.conflict ? proposalConflictInWords(p) : failureInWords(p.outcome))
+
 const Story = ({ version, proposal, state }) => html`<section class="card">
   <dl class="facts wide">
     <dt>${t('状态', 'Status')}</dt>
-    <dd><${Mark} of=${state} />${state === 'failed' && ' ' + failureInWords(proposal.outcome)}</dd>
+    <dd><${Mark} of=${state} />${state === 'failed' && ' ' + failureOf(proposal)}</dd>
     <dt>${t('原因', 'Reason')}</dt>
     <dd>${reasonOf(version ?? proposal)}</dd>
     ${proposal && html`<dt>${t('申请', 'Proposed')}</dt><dd>${userName(proposal.by)} · ${moment(proposal.at)}</dd>`}
@@ -272,26 +275,37 @@ function termOf(version, proposal) {
   return proposal.state === 'waiting' ? { from: proposal.starts_at } : null
 }
 
+/* The version that another one or a proposal is compared with. Changes leave out the versions that wait. */
+function earlierThan(versions, version, proposal) {
+  const isOfChanges = proposal?.subject.kind === 'rule_changes'
+  if (isOfChanges && !version) return versions.find(other => other.version === proposal.base_version)
+  const hadBegun = other => !other.starts_at || other.starts_at <= local(version.published_at).replace(' ', 'T')
+  const number = version?.version ?? Number(proposal.subject.id)
+  return versions.find(other => other.version < number && (!isOfChanges || version.starts_at || hadBegun(other)))
+}
+
 /* One version or proposal. A proposal that was approved is shown as its version. */
 const One = {
   props: ['version', 'proposal'],
   setup(props) {
     const sources = sourceReader()
     const one = load(async options => {
-      const { versions, proposals, as_of: now } = await readVersions(options)
-      const asked = proposals.find(proposal => proposal.id === Number(props.proposal))
-      const version = versions.find(other => other.version === (asked?.outcome?.version ?? Number(props.version)))
-      if (!version && !asked) throw NOT_FOUND
-      const number = version?.version ?? Number(asked.subject.id)
-      const earlier = versions.find(other => other.version < number)
+      const { versions, as_of: now } = await readVersions(options)
+      const find = n => versions.find(other => other.version === n)
+      const id = props.proposal ?? find(Number(props.version))?.proposal
+      const proposal = id && (await get('/proposals/' + encodeURIComponent(id), options))
+      const version = find(props.proposal ? proposal.outcome?.version : Number(props.version))
+      if (!version && !['rules', 'rule_changes'].includes(proposal?.subject.kind)) throw NOT_FOUND
+      const number = version?.version ?? (proposal.subject.kind === 'rules' && Number(proposal.subject.id))
+      const earlier = earlierThan(versions, version, proposal)
       const before = earlier && (await unlessLost(sources.version(earlier.version, options)))
       return {
         as_of: now,
         number,
         version,
-        proposal: asked ?? version.proposal,
+        proposal,
         versions,
-        source: await (version ? sources.version(number, options) : sources.proposal(asked.id, options)),
+        source: await (version ? sources.version(number, options) : sources.proposal(proposal.id, options)),
         before,
         earlier: before && earlier,
         rollout: version && (await readRollout(number, options)),
@@ -300,19 +314,19 @@ const One = {
     const rules = () => ({ file: one.data.source.text, ...one.data.source.from })
 
     async function edit({ source, versions }) {
-      beginDraft(versions, versions[0] && (await unlessLost(sources.version(versions[0].version))), source)
+      beginFile(versions, versions[0] && (await unlessLost(sources.version(versions[0].version))), source)
       go('/offers', { edit: 1 })
     }
 
     const button = (words, onClick, type) =>
       html`<${ElButton} type=${type} onClick=${onClick}>${{ default: () => words }}<//>`
-    const title = () =>
-      one.data
-        ? t(
-            `第 ${one.data.number} 版：${versionName(one.data.source.file.name)}`,
-            `Version ${one.data.number}: ${versionName(one.data.source.file.name)}`,
-          )
-        : t('营销', 'Offers')
+    function title() {
+      if (!one.data) return t('营销', 'Offers')
+      const { number, source, proposal } = one.data
+      const name = versionName(source.file.name)
+      if (!number) return t(`修改申请 ${proposal.id}`, `Proposed changes ${proposal.id}`)
+      return t(`第 ${number} 版：${name}`, `Version ${number}: ${name}`)
+    }
 
     return () =>
       html`<${Page} class="offer" title=${title()} of=${one}>
@@ -323,7 +337,7 @@ const One = {
             return html`
               <a href="#/offers">${t('全部优惠', 'All offers')}</a>
               <a href="#/offers?history=1">${t('版本记录', 'All versions')}</a>
-              <button type="button" class="link" onClick=${() => save(`rules-${number}.json`, source.text)}>
+              <button type="button" class="link" onClick=${() => save(`rules-${number || 'proposed'}.json`, source.text)}>
                 ${t('下载文件', 'Download file')}
               </button>
               ${
@@ -334,7 +348,7 @@ const One = {
               }
               ${
                 may('propose') &&
-                !draft.value &&
+                number > 0 &&
                 !waits &&
                 button(t('复制并编辑', 'Copy and edit'), () => edit(one.data).catch(notifyError))
               }
@@ -360,11 +374,13 @@ const One = {
               }
             `
           },
-          default: ({ versions, version, proposal, source, before, earlier, rollout }) => html`
+          default: ({ versions, version, number, proposal, source, before, earlier, rollout }) => html`
             ${!version && html`<${Checked} rules=${rules} source=${source} />`}
-            ${proposal?.state === 'waiting' && html`<${Overtaken} versions=${versions} at=${proposal.starts_at} />`}
+            ${number > 0 && proposal?.state === 'waiting' && html`<${Overtaken} versions=${versions} at=${proposal.starts_at} />`}
+            ${!number && html`<section class="card"><${ChangeFacts} of=${proposal} hasWarnings=${true} /></section>`}
             <div class="columns">
               <${Changes}
+                onlyChanges=${!number}
                 source=${source}
                 before=${before}
                 term=${termOf(version, proposal)}

@@ -11,11 +11,8 @@ import { mistake, openForm } from '../parts/form.js'
 import { newId } from '../parts/new-id.js'
 import { notifyProposed, whenDone } from '../parts/proposal.js'
 import { user } from '../session.js'
-import { draft, newDraft } from './draft.js'
-import { postRules } from './editor.js'
+import { proposeChanges } from './change-list.js'
 import { rulesOf } from './sentences.js'
-import { sourceReader, write } from './source.js'
-import { openProposals, readNewest } from './versions.js'
 
 const REASON_ROOM = 120 // characters; a longer reason leaves no room for the coupon
 const PROMOTIONS = { key: 'promotions' }
@@ -138,30 +135,6 @@ function readCoupon(rule, terms, values) {
   }
 }
 
-/* Proposes the newest rules with this coupon. Of two changes that begin with the same version, one would be lost. */
-async function proposeCoupon(rule, reason) {
-  const data = await readNewest(sourceReader())
-  if (draft.value || openProposals(data).some(({ state }) => ['proposed', 'on_its_way'].includes(state)))
-    throw mistake(
-      '还有优惠的修改尚未提交或正待审批，请先处理完毕。',
-      'Another change of the offers is not yet submitted or approved. Finish that first.',
-    )
-  if (!data.newest && data.versions.length > 1)
-    throw mistake(
-      '总部没有当前规则的文件，请先重新发布规则。',
-      'HQ lacks the file of the present rules. Publish them again first.',
-    )
-  const mine = newDraft(data.versions, data.newest)
-  const all = rulesOf(mine.file, PROMOTIONS)
-  const at = all.findIndex(other => other.id === rule.id)
-  all[at < 0 ? all.length : at] = rule
-  mine.file.promotions = all
-  const body = { file: write(mine.file), lists: {}, ...mine.source.from }
-  const check = await post('/rule-trials', body)
-  if (check.mistake) throw mistake(check.mistake.zh, check.mistake.en)
-  await postRules(mine, body, check, reason)
-}
-
 /* HQ's preview only counts coupons, so the reason tells the approver what they cost. */
 function withCost(reason, rule, { limit }) {
   if (!isPlain(rule) || reason.length > REASON_ROOM) return reason
@@ -170,20 +143,11 @@ function withCost(reason, rule, { limit }) {
   return reason + t(`（满 ${min} 减 ${value}，总共最多让利 ${most}）`, ` (${value} off ${min}; at most ${most} in all)`)
 }
 
-function laterInWords([newest]) {
-  if (newest?.state !== 'waiting') return ''
-  const at = newest.starts_at.replace('T', ' ')
-  return t(
-    `券的改动随已排期的规则于 ${at} 生效。`,
-    ` A change of the coupon starts with the scheduled rules, on ${at}.`,
-  )
-}
-
 /* `data` is that of the list of offers. HQ checks the campaign first, so bad input changes no rules. */
 export function editPromise(data, terms, reload) {
   const { step } = kinds()[terms.trigger]
-  let proposed = couponOf(data.newest?.file, terms)
-  const rule = proposed ?? {
+  const old = couponOf(data.inForce?.file, terms)
+  const rule = old ?? {
     id: terms.reward.coupon,
     name: terms.name,
     group: 'coupon',
@@ -193,15 +157,19 @@ export function editPromise(data, terms, reload) {
   }
   openForm({
     title: () => word('trigger', terms.trigger),
-    effect: () => kinds()[terms.trigger].effect + whenDone() + laterInWords(data.versions),
-    fields: fieldsOf(terms, rule, Boolean(proposed)),
+    effect: () => kinds()[terms.trigger].effect + whenDone(),
+    fields: fieldsOf(terms, rule, Boolean(old)),
     reason: word('trigger', terms.trigger),
     async submit({ reason, ...values }) {
       const [campaign, coupon] = [readTerms(terms, values), readCoupon(rule, terms, values)]
       await checkUnused(campaign)
       await post('/campaigns', { campaign, awaits_coupon: true, dry_run: true })
-      if (JSON.stringify(coupon) !== JSON.stringify(proposed)) await proposeCoupon(coupon, reason)
-      proposed = coupon
+      if (JSON.stringify(coupon) !== JSON.stringify(old))
+        await proposeChanges(
+          [{ section: PROMOTIONS.key, id: coupon.id, old: old ?? null, new: coupon }],
+          reason,
+          data.inForce,
+        )
       const body = { campaign, awaits_coupon: true, reason: withCost(reason, coupon, campaign) }
       notifyProposed(await post('/campaigns', body))
       await reload()

@@ -52,15 +52,38 @@ const CouponEnd = () => html`<p class="hint">
   ${t('结束后，会员手中尚未使用的这种券也不能再用。', 'After its end, members cannot use the coupons that they still have.')}
 </p>`
 
-/* `source` has the names that the pickers offer. */
-export const Rule = ({ file, source, section, rule }) => {
-  const { sentence, clauses, rest } = describe(section, rule)
+const DATES = ['starts_at', 'ends_at']
+
+/* A rule lacks the key of a date that is empty. */
+function DateField({ rule, clause: { path, title } }) {
+  const date = {
+    get value() {
+      return rule[path]
+    },
+    set value(text) {
+      if (/^\d/.test(text)) rule[path] = text
+      else delete rule[path]
+    },
+  }
+  return html`<span class="clause"><${Sentence} of=${say`${title} ${field(date, 'value', 'moment', title)}`} /></span>`
+}
+
+const Dates = ({ rule, clauses }) => html`<p class="clauses">
+  ${clauses.map(clause => html`<${DateField} key=${clause.path} rule=${rule} clause=${clause} />`)}
+  <small>${t('不填即立即开始、长期有效。', 'Without dates, it starts now and has no end.')}</small>
+</p>`
+
+/* `source` has the names that the pickers offer. If it `hasDates`, their fields are always in sight. */
+export const Rule = ({ file, source, section, rule, hasDates }) => {
+  const { sentence, clauses: present, rest } = describe(section, rule)
+  const dates = section.clauses.filter(clause => hasDates && DATES.includes(clause.path))
+  const clauses = present.filter(part => !dates.includes(part.clause))
   const steps = section.step && Array.isArray(rule.steps) && isObject(rule.steps.at(-1)) ? rule.steps : []
   const choices = [
     steps.length > 0 && { title: t('增加一档', 'Add a step'), add: () => steps.push(section.step(steps.at(-1))) },
     section.key === 'memberships' && { title: t('包含项目', 'Included article'), add: () => addIncluded(rule) },
     ...section.clauses
-      .filter(clause => !clauses.some(part => part.clause === clause))
+      .filter(clause => !dates.includes(clause) && !clauses.some(part => part.clause === clause))
       .map(clause => ({ title: clause.title, add: () => addClause(rule, clause) })),
   ].filter(Boolean)
   const name = labelOf(section, rule)
@@ -79,6 +102,7 @@ export const Rule = ({ file, source, section, rule }) => {
       ${steps.length > 1 && html`<${Remove} what=${t('最后一档', 'the last step')} remove=${() => steps.pop()} />`}
       ${includesOf(rule).length > 0 && html`<${RemoveIncluded} plan=${rule} />`}
     </p>
+    ${dates.length > 0 && html`<${Dates} rule=${rule} clauses=${dates} />`}
     <p class="clauses">
       <${RuleStatus} section=${section} rule=${rule} term=${{ from: draft.value?.at }} />
       ${clauses.map(

@@ -509,15 +509,17 @@ export const cashUnits = () => ({
 
 const asWritten = value => (typeof value === 'string' ? value : JSON.stringify(value))
 
-function counterSetting([key, value]) {
-  const said = (title, words) => title + t('：', ': ') + words
-  if (key === 'catalog') return t('使用商品目录', 'With a catalog')
-  if (key === 'cash_unit') return said(t('现金抹零', 'Cash rounding'), cashUnits()[value] ?? asWritten(value))
-  if (key === 'free_off') return said(freeOffTitle(), Number.isInteger(value) ? money(value) : asWritten(value))
-  if (key === 'scale_codes') return said(t('秤码格式', 'Scale labels'), [value].flat().map(asWritten).join(' '))
-  if (key === 'footer') return said(t('小票结束语', 'Receipt footer'), asWritten(value))
-  return `${key}: ${JSON.stringify(value)}`
+/* Returns `[title, words]`. */
+export function counterSetting(key, value) {
+  if (key === 'cash_unit') return [t('现金抹零', 'Cash rounding'), cashUnits()[value] ?? asWritten(value)]
+  if (key === 'free_off') return [freeOffTitle(), Number.isInteger(value) ? money(value) : asWritten(value)]
+  if (key === 'scale_codes') return [t('秤码格式', 'Scale labels'), [value].flat().map(asWritten).join(' ')]
+  if (key === 'footer') return [t('小票结束语', 'Receipt footer'), asWritten(value)]
+  return [key, JSON.stringify(value)]
 }
+
+const settingInWords = ([key, value]) =>
+  key === 'catalog' ? t('使用商品目录', 'With a catalog') : counterSetting(key, value).join(t('：', ': '))
 
 /* What the file has besides its name and the rules of the sections, as `[label, text]`. */
 export function restOf(file) {
@@ -528,7 +530,7 @@ export function restOf(file) {
     .filter(key => !isShown(key))
     .map(key =>
       key === 'counter' && isObject(file.counter)
-        ? [t('收银端', 'Counter'), Object.entries(file.counter).map(counterSetting).join(' · ')]
+        ? [t('收银端', 'Counter'), Object.entries(file.counter).map(settingInWords).join(' · ')]
         : [key, `${key}: ${JSON.stringify(file[key])}`],
     )
 }

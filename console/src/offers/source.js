@@ -1,9 +1,10 @@
 // Reads and writes the source of a version, which is a rule file with its price lists:
-// `{text, file, lists: {name: text}, from}`. `from` is sent to the server, and names the version or proposal that has
-// the lists.
+// `{text, file, lists: {name: text}, stored, from}`. `from` is sent to the server, and names the version or proposal
+// that has the lists. `stored` are the lists as the server has them; the catalog of `lists` has today's prices.
 import { get } from '../api.js'
+import { catalogName, settled } from '../goods/catalog-file.js'
 import { download } from '../parts/save.js'
-import { isObject } from './sentences.js'
+import { isObject, storeNow } from './sentences.js'
 
 const INDENTED_MAX = 100_000 // characters
 const LOST = {
@@ -39,8 +40,11 @@ async function read(path, from, options) {
   const [text, ...pieces] = new TextDecoder()
     .decode(Uint8Array.from(atob(source), letter => letter.charCodeAt(0)))
     .split('\0')
-  const lists = Object.fromEntries(pieces.flatMap((name, i) => (i % 2 === 0 ? [[name, pieces[i + 1]]] : [])))
-  return Object.freeze({ text, file: parse(text) ?? {}, lists, from }) // so Vue does not watch each of its rules
+  const stored = Object.fromEntries(pieces.flatMap((name, i) => (i % 2 === 0 ? [[name, pieces[i + 1]]] : [])))
+  const file = parse(text) ?? {}
+  const [lists, catalog] = [{ ...stored }, catalogName(file)]
+  if (catalog in lists) lists[catalog] = settled(lists[catalog], storeNow().slice(0, 10))
+  return Object.freeze({ text, file, lists, stored, from }) // so Vue does not watch each of its rules
 }
 
 /* Reads sources, each only once: they never change, and may have many megabytes. */

@@ -1,24 +1,10 @@
 // Reads the versions of the rules, with their states and the proposals that have made them.
-import { get } from '../api.js'
+import { get, getAll } from '../api.js'
 import { t } from '../language.js'
 import { withNames } from '../parts/names.js'
 
 /* A version's name. HQ itself publishes version 1, and calls it `base`. */
 export const versionName = name => (name === 'base' ? t('基础规则', 'Base rules') : name)
-
-async function readProposals(options) {
-  const all = []
-  for (let cursor = 0; ;) {
-    const {
-      items,
-      next,
-      as_of: now,
-    } = await get(`/proposals?kind=rules&state=all&limit=1000&cursor=${cursor}`, options)
-    all.push(...items)
-    if (!next) return { proposals: all.reverse(), as_of: now }
-    cursor = next
-  }
-}
 
 export function stateOf(proposal) {
   if (proposal.state === 'rejected' && proposal.decided_by === proposal.by) return 'withdrawn'
@@ -32,36 +18,36 @@ function versionState(version, stores, later) {
   return version.starts_at ? 'waiting' : 'on_its_way'
 }
 
-/* Versions and the proposals that have not become one, the newest first. `stores_running` counts later versions too. */
+/* The `versions`, the `proposals` of files and the waiting `changes`, each the newest first, and the `current` version.
+ * `stores_running` counts later versions too. */
 export async function readVersions(options) {
-  const [{ items }, { proposals, as_of: now }] = await withNames(
-    Promise.all([get('/rules', options), readProposals(options)]),
+  const [{ items, in_force: inForce, as_of: now }, files, changes] = await withNames(
+    Promise.all([
+      get('/rules', options),
+      getAll('/proposals?kind=rules&state=all', options),
+      getAll('/proposals?kind=rule_changes', options),
+    ]),
     options,
   )
   const versions = items.map((version, i) => {
     const later = items[i - 1]?.stores_running ?? 0,
       storesInForce = version.stores_running - later
-    const state = versionState(version, storesInForce, later)
-    return {
-      ...version,
-      storesInForce,
-      state,
-      proposal: proposals.find(proposal => proposal.outcome?.version === version.version),
-    }
+    return { ...version, storesInForce, state: versionState(version, storesInForce, later) }
   })
-  return { versions, proposals, as_of: now }
+  const current = versions.find(({ version }) => version === inForce)
+  return { versions, current, proposals: files.items.reverse(), changes: changes.items.reverse(), as_of: now }
 }
 
 /* A restore may have lost a version's source. Users must still be able to publish new rules then. */
 export const unlessLost = source =>
   source.catch(error => (error.code === 'source_lost' ? undefined : Promise.reject(error)))
 
-/* As readVersions(), with the source of the `newest` version, which is undefined if there is none. `sources` is what
- * sourceReader() has returned. */
-export async function readNewest(sources, options) {
+/* As readVersions(), with the sources of the `newest` version and of the one `inForce`. Each is undefined if there is
+ * none. `sources` is what sourceReader() has returned. */
+export async function readRules(sources, options) {
   const all = await readVersions(options)
-  const [version] = all.versions
-  return { ...all, newest: version && (await unlessLost(sources.version(version.version, options))) }
+  const read = one => one && unlessLost(sources.version(one.version, options))
+  return { ...all, newest: await read(all.versions[0]), inForce: await read(all.current) }
 }
 
 /* The proposals that have not become a version, and are not older than the newest one. */

@@ -6,6 +6,7 @@ import { campaignFacts } from '../marketing/campaign-words.js'
 import { settingsFacts } from '../payments/provider-words.js'
 import { count, moment, money, timeOfDay } from '../format.js'
 import { cardName, isNoCard } from '../members/marks.js'
+import { ChangeFacts } from '../offers/change-words.js'
 import { pieces } from '../numbers.js'
 import { title } from '../access/exception-words.js'
 import { entityName, regionName, storeName } from './names.js'
@@ -161,6 +162,7 @@ export function ProposalFacts({ of: p }) {
     .filter(([, value]) => value)
   const warnings = p.state === 'waiting' ? (p.warnings ?? []) : []
   return [
+    p.rule_changes && html`<${ChangeFacts} of=${p} isSummarized=${true} />`,
     facts.length > 0 &&
       html`<dl class="proposal-facts">${facts.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`,
     ...warnings.map(

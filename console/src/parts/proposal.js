@@ -4,6 +4,7 @@ import { said, t, word } from '../language.js'
 import { get, post } from '../api.js'
 import { describeSettings } from '../payments/provider-words.js'
 import { count, moment, money, signed } from '../format.js'
+import { proposalConflictInWords, summaryOf } from '../offers/change-words.js'
 import { isAdmin, may, mayApprove, user } from '../session.js'
 import { notify } from './notify.js'
 import { mistake, openForm } from './form.js'
@@ -218,6 +219,7 @@ const KINDS = {
       (p.starts_at ? t(`，${p.starts_at} 起生效`, `, from ${p.starts_at}`) : ''),
     '/offers?proposal=' + p.id,
   ],
+  rule_changes: p => [summaryOf(p), '/offers?proposal=' + p.id],
   quota: p => [describeQuotaChange(p), p.store ? '/quotas?store=' + p.store : '/quotas'],
   upgrade: p => [
     t(
@@ -328,6 +330,7 @@ export function proposalStatus(p) {
         t(`，但异常 ${p.outcome.stopped_at} 仍未通过：`, `, but exception ${p.outcome.stopped_at} still fails: `) +
         failureInWords(p.outcome),
     ]
+  if (p.outcome.conflict) return ['danger', approved + t('。', '. ') + proposalConflictInWords(p)]
   const holder = aside([p.outcome.store && storeName(p.outcome.store)])
   if (p.outcome.why)
     return ['danger', approved + t('，但未能执行：', ', but it failed: ') + failureInWords(p.outcome) + holder]

@@ -2,10 +2,10 @@
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { load } from '../api.js'
-import { beginDraft, draft } from '../offers/draft.js'
+import { beginChanges } from '../offers/draft.js'
 import { EXAMPLES, addExample } from '../offers/examples.js'
 import { sourceReader } from '../offers/source.js'
-import { readNewest } from '../offers/versions.js'
+import { readRules } from '../offers/versions.js'
 import { State } from '../parts/marks.js'
 import { notifyError } from '../parts/notify.js'
 import { go } from '../route.js'
@@ -70,23 +70,17 @@ const steps = () => [
 ]
 
 async function begin(example) {
-  const { versions, newest } = await readNewest(sourceReader())
-  if (!draft.value) {
-    beginDraft(versions, newest)
-    addExample(example)
-  }
+  beginChanges((await readRules(sourceReader())).inForce)
+  addExample(example)
   go('/offers', { edit: 1 })
 }
 
-const Examples = () =>
-  draft.value
-    ? html`<p><a href="#/offers?edit=1">${t('继续编辑草稿', 'Continue your draft')}</a></p>`
-    : html`<p class="offer-kinds">
-        <span>${t('从示例商品和优惠开始，修改后再提交：', 'Start from example articles and offers, and edit them:')}</span>
-        ${EXAMPLES.map(
-          example => html`<${ElButton} onClick=${() => begin(example).catch(notifyError)}>${example.title()}<//>`,
-        )}
-      </p>`
+const Examples = () => html`<p class="offer-kinds">
+  <span>${t('从示例商品和优惠开始，修改后再提交：', 'Start from example articles and offers, and edit them:')}</span>
+  ${EXAMPLES.map(
+    example => html`<${ElButton} onClick=${() => begin(example).catch(notifyError)}>${example.title()}<//>`,
+  )}
+</p>`
 
 const Step = ({ of: [, path, title, hint], isDone }) => html`<li class=${isDone && 'done'}>
   <a href=${'#' + path}>${title}</a>

@@ -68,7 +68,8 @@ class Catalog(ConsoleCase):
         (folder / "excel.csv").write_bytes(CATALOG.replace("商品名称第5号", "茉莉花茶").encode("gb18030"))
         (folder / "goods.json").write_text(json.dumps({"name": "goods", "account_types": [{"name": "default"}],
                                                        "counter": {"catalog": "goods.csv"}}), "ascii")
-        self.chain.tribctl("rules", "publish", str(folder / "goods.json"), "--reason", "test")
+        self.chain.tribctl("rules", "publish", str(folder / "goods.json"), "--reason", "test",
+                           "--as", str(self.number("SELECT max(version) + 1 FROM trib.rule_set")))
         self.visit("author1", "/articles")
         self.page.type("Find a name, SKU or barcode", "a9000,")
         self.page.see("Article number 9000")

@@ -175,7 +175,7 @@ class Pages(ConsoleCase):
             enter("Submit")
 
         self.visit("author1", "/offers")
-        page.go("/offers?history=1")  # without the draft of an earlier test
+        page.go("/offers?history=1")  # so that the focus begins at the top
         enter("1")
         page.see("Version 1", "h1")
         enter("Copy and edit")
@@ -202,15 +202,15 @@ class Pages(ConsoleCase):
                           self.newest()),
                          ([["rejected", "approver1"]], before))
 
-    def test_a_draft_outlives_a_visit_and_a_failure_until_it_is_discarded(self):
+    def test_a_draft_outlives_a_stray_click_and_a_failure_until_it_is_discarded(self):
         page = self.page
         self.begin_draft()
         page.type("Name of the version", "kept")
         page.type("Quantity", "some")
         page.see("Line 1 · Quantity: must be a number above 0", ".receipt")
         page.click("Approvals")
-        page.click("Offers")
-        page.click("Continue draft")
+        page.click("Keep editing")
+        wait_until(lambda: not page.texts(".el-message-box"))
         page.settle()
         self.propose("Asked for by 13800135678", refused="Remove the phone or card number")
         with page.without_server():

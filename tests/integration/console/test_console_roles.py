@@ -102,6 +102,7 @@ ACTIONS = {
     "set_vat_rate": Action(BOOKS, "POST vat-rates"),
 
     "publish_rules": Action(RULES, "POST rule-trials, POST rule-drafts, POST rules"),
+    "change_footer": Action(RULES, "POST rule-trials, POST rule-changes"),
     "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
     "download_catalog": Action(SEES_RULES, files={"catalog.xlsx": "SKU,Name,Category|编码,名称,类别"}),
     "import_catalog": Action(RULES, "POST catalog-files"),
@@ -598,6 +599,14 @@ class Actions(RolesCase):
         self.submit()
         self.approve()
         self.assertEqual(self.newest_rules(), name)
+
+    def change_footer(self):
+        self.begin("/articles", "Add or edit articles")
+        self.type("Receipt footer", f"footer {next(self.numbers)}")
+        self.page.settle()
+        self.click("Submit…")
+        self.submit()
+        self.assertIn("version", self.approve())
 
     def copy_and_discard_rules(self):
         self.begin(f"/offers?version={self.version}", "Copy and edit")

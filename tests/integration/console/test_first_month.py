@@ -238,21 +238,18 @@ class FirstMonth(unittest.TestCase):
             page.click("添加商品")
             for label, text in zip(("名称", "类别", "售价（元）", "条码"), cells):
                 page.type(f"{label}, 第 {line} 行", text)
+        self.publish()
 
     def add_offers(self):
-        """They join the draft that has the articles."""
+        """A plan needs its tier, so each is approved before the next."""
         page = self.page
-        for kind, label, text in (("充值送金额", "赠送金", "100"), ("满减", "优惠", "20")):
+        for kind, *fields in (("充值送金额", "赠送金", "100"), ("满减", "优惠", "20"), ("付费或人工授予的等级",), ("月卡",)):
             self.open(OWNER, "/offers")
             page.click("新建优惠")
             page.click(kind)
-            page.type(label, text)
-            self.read()
-        for kind in "付费或人工授予的等级", "月卡":
-            self.open(OWNER, "/offers")
-            page.click("新建优惠")
-            page.click(kind)
-        self.publish()
+            if fields:
+                page.type(*fields)
+            self.publish()
 
     def import_members(self):
         """The first submission asks for the approval, and the second one imports."""

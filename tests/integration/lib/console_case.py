@@ -208,6 +208,9 @@ class Browser:
 
     def move(self, address):
         """The same without loading the page, which is quicker. The screen is left first, so that it reads anew."""
+        if self.texts(".editor h1"):  # it would ask about the draft
+            self.go(address)
+            return
         self.driver.execute_async_script("""const [address, done] = arguments
             const away = [...document.querySelectorAll('.me a, .menu a, .tabs a')].map(a => a.hash.slice(1))
                 .find(path => !address.startsWith(path))
@@ -565,8 +568,6 @@ class ConsoleCase(unittest.TestCase):
     def begin_draft(self):
         """As author1, open the editor with all rules of the newest version."""
         self.visit("author1", "/offers?history=1")
-        if "Continue draft" in self.page.text():  # which an earlier test has left
-            self.page.go("/offers?history=1")
         self.page.click("New version")
         self.page.see("No changes yet")
 

@@ -5,7 +5,7 @@ import { load, post } from '../../api.js'
 import { count, money } from '../../format.js'
 import { ActionError, FileField, encodeUpload, useAction } from '../../finance/inputs.js'
 import { sourceReader } from '../../offers/source.js'
-import { readNewest } from '../../offers/versions.js'
+import { readRules } from '../../offers/versions.js'
 import { DataTable } from '../../parts/data-table.js'
 import { openForm } from '../../parts/form.js'
 import { storeName } from '../../parts/names.js'
@@ -241,7 +241,7 @@ export const Import = {
     const sources = sourceReader()
     const state = load(async options => {
       const [{ newest }, proposals] = await Promise.all([
-        readNewest(sources, options),
+        readRules(sources, options),
         unfinishedProposals(['import'], options),
       ])
       return { rules: newest?.file, proposals }
