@@ -324,7 +324,7 @@ class NextPrice(DatedCase):
                 self.chain.start(self.a)
                 tags.add(self.chain.till("0101", "GET", "/v1/catalog")[1]["ETag"])
                 amount = shelf(self.chain)["latte"][1]
-                order = {"order_no": day, "walk_in": True, "lines": [{"sku": "latte", "qty": 1000}],
+                order = {"order_no": day, "walk_in": True, "lines": [{"label": "latte"}],
                          "tenders": [{"type": "cash", "amount": amount}]}
                 paid.append(http(f"{lane['url']}/v1/sales", "POST", lane["token"], order)[2].get("payable"))
         self.turn_to("2027-02-01")
