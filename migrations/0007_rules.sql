@@ -10,6 +10,7 @@ CREATE TABLE trib.rule_set (
 	published_at timestamptz NOT NULL DEFAULT now(),
 	parts bytea,                   -- its top, and `source` is empty; null: a plain set
 	coupon_rules text[],           -- the ids of its rules with `issue`; null: a restore has lost its parts
+	plans jsonb,                   -- its `memberships`, if it has any; a trigger sets it
 	starts_at timestamp,           -- in store time; null: at once
 	effective_at timestamptz,      -- when that is in the last of the stores
 	proposal bigint,               -- whose changes have made it; null: a file, or a recovery

@@ -526,26 +526,36 @@ $$;
 -- of its longest plan that is no longer, or else of its shortest one. A cheap trial does not lower it below the rate
 -- of the longest plan of all.
 CREATE OR REPLACE FUNCTION trib.price_of_days(of_tier text, n bigint) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
-DECLARE
-	top bytea;
-	fen bigint;
 BEGIN
-	FOR top IN SELECT parts FROM trib.rule_set WHERE n > 0 AND parts IS NOT NULL ORDER BY version DESC LOOP
+	RETURN coalesce((
 		SELECT n * greatest(
 			(array_agg(rate ORDER BY days > n, abs(days - n), rate DESC))[1],
 			(array_agg(rate ORDER BY days DESC, rate DESC))[1]
 		)
-		INTO fen
-		FROM jsonb_path_query(trib.rule_file(top), '$.memberships[*]') p,
+		FROM (
+			SELECT plans
+			FROM trib.rule_set
+			WHERE n > 0 AND plans @> jsonb_build_array(jsonb_build_object('tier', of_tier))
+			ORDER BY version DESC
+			LIMIT 1
+		) newest,
+			jsonb_array_elements(plans) p,
 			coalesce(nullif((p->>'days')::integer, 0), (p->>'months')::integer * 365 / 12) days,
 			LATERAL (SELECT (p->>'price')::numeric / days) x(rate)
-		WHERE p->>'tier' = of_tier;
-
-		EXIT WHEN fen IS NOT NULL;
-	END LOOP;
-	RETURN coalesce(fen, 0);
+		WHERE p->>'tier' = of_tier
+	), 0);
 END
 $$;
+
+-- Keeps a rule set's plans beside it. Each changed price is a version, so no query can read the files of all of them.
+CREATE OR REPLACE FUNCTION trib.copy_plans() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+	NEW.plans := trib.rule_file(NEW.parts)->'memberships';
+	RETURN NEW;
+END
+$$;
+
+CREATE OR REPLACE TRIGGER plans BEFORE INSERT ON trib.rule_set FOR EACH ROW EXECUTE FUNCTION trib.copy_plans();
 
 -- Returns the fen that an extension by `n` days gives to the `periods` of a row of trib.pause_change.
 CREATE OR REPLACE FUNCTION trib.price_of_extension(periods bigint[], n bigint) RETURNS bigint LANGUAGE sql STABLE AS $$
