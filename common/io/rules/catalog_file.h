@@ -14,6 +14,9 @@ int MUST_CHECK catalog_read(struct body_scope *counter, json_t *names, rule_list
 			    void *data, struct catalog **ret, char *err);
 void catalog_destroy(struct catalog *c);
 
+/* Whether a catalog can have a column with this heading, in lower case. */
+bool catalog_is_heading(const char *text);
+
 /* `heading` is that of the cell's column, or NULL for the whole line. */
 typedef void catalog_mistake_sink(void *data, int line, const char *heading, const char *what);
 

@@ -62,7 +62,18 @@ static const char *const headings[N_COLUMNS] = { "sku",
 						 "option_for",
 						 "member_price_yuan",
 						 "first_count",
-						 "service", "next_price_yuan", "next_from" };
+						 "service",
+						 "next_price_yuan",
+						 "next_from" };
+
+bool catalog_is_heading(const char *text)
+{
+	for (int c = 0; c < N_COLUMNS; c++) {
+		if (strcmp(text, headings[c]) == 0)
+			return true;
+	}
+	return false;
+}
 
 struct reader {
 	struct catalog_owned *o;

@@ -16,6 +16,7 @@
 struct line {
 	char *text; /* owned; without its end */
 	size_t previous, next;
+	bool is_put;
 };
 
 struct catalog_table {
@@ -183,7 +184,8 @@ json_t *catalog_table_get(const struct catalog_table *t, const json_t *name, int
 	size_t i = find(t, name);
 	json_t *row = i != HEAD ? read_line(t, i) : NULL;
 
-	(void)settle(row, today);
+	if (!t->lines[i].is_put)
+		(void)settle(row, today);
 	(void)json_object_del(row, "sku");
 	(void)json_object_del(row, "stores");
 	return row;
@@ -256,6 +258,7 @@ void catalog_table_put(struct catalog_table *t, const json_t *name, const json_t
 	if (*json_text(name, "stores") != '\0')
 		(void)json_object_set(row, "stores", json_object_get(name, "stores"));
 	write_line(t, i, row);
+	t->lines[i].is_put = true;
 	json_decref(row);
 }
 

@@ -21,7 +21,8 @@ void catalog_table_destroy(struct catalog_table *t);
 /* The cells of a row as a new reference, or NULL if there is no such row.
  *
  * CG5 If its next price has begun by `today`, that is its `price_yuan`, and it has no next price. Otherwise a new
- * price would have no effect, because the next price would still replace it. */
+ * price would have no effect, because the next price would still replace it. A row that was put is returned
+ * as it was put, because it may have only half of its changes yet. */
 json_t *catalog_table_get(const struct catalog_table *t, const json_t *name, int32_t today);
 
 /* Give a row these cells. A new row and a new column come last. NULL removes the row. No text may have a line break. */

@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/io/json_text.h"
+#include "common/io/rules/catalog_file.h"
 #include "common/io/rules/catalog_table.h"
 #include "common/io/utf8.h"
 #include "common/io/xalloc.h"
@@ -59,8 +60,7 @@ static bool is_cell(const json_t *value)
 
 static bool is_column(const char *text)
 {
-	return text[0] != '\0' && text[strspn(text, "abcdefghijklmnopqrstuvwxyz_")] == '\0' &&
-	       strcmp(text, "sku") != 0 && strcmp(text, "stores") != 0;
+	return catalog_is_heading(text) && strcmp(text, "sku") != 0 && strcmp(text, "stores") != 0;
 }
 
 static bool is_row_name(const json_t *name)
@@ -184,7 +184,7 @@ static bool repeats(json_t *seen, const json_t *change)
 
 int rule_changes_check(const json_t *changes, char *err)
 {
-	size_t n = json_array_size(changes), i;
+	size_t n = json_array_size(changes), n_rules = 0, i;
 	const char *why, *field = NULL;
 	json_t *seen;
 
@@ -201,6 +201,9 @@ int rule_changes_check(const json_t *changes, char *err)
 		if (field == NULL && has(change, "new") && repeats(seen, change)) {
 			field = "new";
 			why = "an earlier change sets this already";
+		} else if (has(change, "section") && ++n_rules > RULE_FILE_MAX_RULES) {
+			field = "section";
+			why = "a list changes at most as many rules as a file can have";
 		}
 	}
 	json_decref(seen);
@@ -213,9 +216,28 @@ int rule_changes_check(const json_t *changes, char *err)
 
 /* ---- comparing ---- */
 
-static bool are_equal(const json_t *a, const json_t *b)
+/* As json_equal(), but 10 equals 10.0: a file may have the latter, and JavaScript cannot write it. */
+static bool are_equal(json_t *a, json_t *b)
 {
-	return a == b || json_equal(a, b);
+	const char *key;
+	json_t *item;
+	size_t i;
+
+	if (json_is_number(a) && json_is_number(b))
+		return json_number_value(a) == json_number_value(b);
+	if (json_object_size(a) != json_object_size(b) || json_array_size(a) != json_array_size(b))
+		return false;
+	json_object_foreach(a, key, item)
+	{
+		if (!are_equal(item, json_object_get(b, key)))
+			return false;
+	}
+	json_array_foreach(a, i, item)
+	{
+		if (!are_equal(item, json_array_get(b, i)))
+			return false;
+	}
+	return a == b || json_object_size(a) + json_array_size(a) > 0 || json_equal(a, b);
 }
 
 /* The length of an amount without the zeros that end its decimals. */
@@ -390,6 +412,20 @@ static enum effect change_row(struct editor *e, const json_t *change, json_t *ro
 	return effect;
 }
 
+/* Whether the row has this cell of a next price, which may have begun. Then an earlier try has set it. */
+static bool has_next_cell(const struct editor *e, const json_t *change)
+{
+	const char *column = json_text(change, "column"), *wanted = json_text(change, "new");
+	json_t *written = strncmp(column, "next_", 5) == 0 && *wanted != '\0' ?
+				  catalog_table_get(e->table, change, 0) :
+				  NULL;
+	bool has_it = written != NULL &&
+		      are_equal_cells(column, json_text(written, column), wanted);
+
+	json_decref(written);
+	return has_it;
+}
+
 static enum effect change_cell(struct editor *e, const json_t *change, json_t *row)
 {
 	const char *column = json_text(change, "column"), *found = json_text(row, column),
@@ -397,10 +433,10 @@ static enum effect change_cell(struct editor *e, const json_t *change, json_t *r
 	/* A next price that has become the price is gone too, but it was not called off. */
 	bool has_begun = strcmp(column, "next_price_yuan") == 0 && *old != '\0' && *found == '\0' &&
 			 are_equal_cells(column, json_text(row, "price_yuan"), old);
-	enum effect effect =
-		judge(e, row != NULL && are_equal_cells(column, found, old),
-		      row != NULL && !has_begun && are_equal_cells(column, found, wanted),
-		      json_object_get(row, column));
+	bool has_new = (row != NULL && !has_begun && are_equal_cells(column, found, wanted)) ||
+		       has_next_cell(e, change);
+	enum effect effect = judge(e, row != NULL && are_equal_cells(column, found, old), has_new,
+				   json_object_get(row, column));
 
 	if (effect == EFFECT_APPLIED) {
 		set_key(row, column, *wanted != '\0' ? xcheck(json_string(wanted)) : NULL);

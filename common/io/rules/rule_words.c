@@ -190,6 +190,8 @@ static const struct {
 	  "这些修改与尚未生效的第 $1 版冲突，请先重新发布或取消该版" },
 	{ "the stored list is not the one that was approved", "保存的修改内容与批准的不一致" },
 	{ "an earlier change sets this already", "前面已有对同一项的修改" },
+	{ "a list changes at most as many rules as a file can have",
+	  "一次修改的规则数不能超过规则文件的上限" },
 	{ "names no rule, setting, row or cell", "没有指明规则、设置、商品或单元格" },
 	{ "must be null, a rule with this id, or trimmed text for each cell",
 	  "必须是 null、同一编号的规则，或首尾不带空格的单元格文字" },

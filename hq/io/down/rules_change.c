@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "common/core/till/catalog.h"
 #include "common/io/background.h"
 #include "common/io/json_text.h"
 #include "common/io/rules/rule_changes.h"
@@ -13,6 +14,7 @@
 #include "hq/io/down/rules_change.sql.h"
 
 #define VERSIONS_MAX (1 + RULES_MAX_WAITING)
+#define CALLED_OFF_MAX 1000 /* more numbers lie between two live versions only after a restore */
 
 /* What the changes of a chain without rules begin with. The console shows the same. */
 static const char no_rules[] = "{\"name\": \"base\", \"account_types\": [{\"name\": \"default\"}]}";
@@ -124,6 +126,28 @@ static bool is_as_listed(const struct change *c, size_t i, const Trib__V1__RuleS
 	return set->starts_s == c->live[i].starts_s && is_due == (i == 0);
 }
 
+/* CG2 The other numbers since the version in force must be versions that a later one has called off. Otherwise the
+ * database's owner could hide the version in force, and have its predecessor signed again. */
+static bool are_others_called_off(struct change *c)
+{
+	for (int row = (int)c->n_live; row < PQntuples(c->rows); row++) {
+		uint64_t version = (uint64_t)pg_int(c->rows, row, LIVE_SOURCES_VERSION);
+		ProtobufCBinaryData bytes = bytes_of(c, (size_t)row, LIVE_SOURCES_SIGNED);
+		Trib__V1__RuleSet *set = rule_sets_verify(version, bytes, c->h->keys.sign_pub);
+		size_t next = 1;
+		bool is_called_off;
+
+		while (c->live[next].version < version)
+			next++;
+		is_called_off = set != NULL && set->starts_s >= c->live[next].starts_s;
+		trib__v1__rule_set__free_unpacked(set, NULL);
+		free(bytes.data);
+		if (!is_called_off)
+			return refuse_unverified(c, version);
+	}
+	return true;
+}
+
 /* Append the source of a live version to *to, and give a draft the start of one that waits. */
 static bool read_source(struct change *c, size_t i, struct rule_bytes *to)
 {
@@ -166,10 +190,11 @@ static bool apply(struct change *c, size_t i, const json_t *changes,
 	return is_good;
 }
 
-static bool add_draft(struct change *c, const struct rule_bytes *source)
+static bool add_draft(struct change *c, size_t i, const struct rule_bytes *source)
 {
-	struct rules_draft *d = &c->drafts[c->n_drafts++];
+	struct rules_draft *d = &c->drafts[i];
 
+	c->n_drafts = i + 1;
 	if (rules_draft_read(d, source->data, source->len, c->why) < 0)
 		return refuse(c, "rules", c->why);
 	if (rule_source_cut(source->data, source->len, add_part, c, &d->top) < 0)
@@ -208,34 +233,96 @@ static bool change_in_force(struct change *c, const json_t *changes)
 		describe_conflict(c, c->result.conflict);
 	c->applied = json_incref(r.applied);
 	is_good = is_good && c->result.conflict == NULL && json_array_size(r.applied) > 0 &&
-		  add_draft(c, &r.source);
+		  add_draft(c, 0, &r.source);
 	rule_changes_finish(&r);
 	return is_good;
+}
+
+static void note_kept(struct change *c, size_t i, const json_t *conflict)
+{
+	json_t *kept = xcheck(json_deep_copy(conflict));
+
+	(void)json_object_update_new(
+		kept, json_pack("{s:I, s:s}", "version", (json_int_t)c->live[i].version,
+				"starts_at", pg_text(c->rows, (int)i, LIVE_SOURCES_STARTS_AT)));
+	if (json_array_size(c->result.kept) < RULES_CHANGES_SHOWN)
+		(void)json_array_append(c->result.kept, kept);
+	json_decref(kept);
+}
+
+/* The row is found by its first store. The last two bytes begin the Chinese separators. */
+static const struct article *row_of(const struct rules_draft *d, const json_t *change)
+{
+	char store[72];
+
+	snprintf(store, sizeof(store), "%.*s",
+		 (int)strcspn(json_text(change, "stores"), " ,;|\xe3\xef"),
+		 json_text(change, "stores"));
+	return catalog_find(d->file->catalog, store, json_text(change, "sku"));
+}
+
+/* The applied changes as a new list, without the next prices that would replace a waiting version's own price before
+ * it has begun. That version's draft has them so far. */
+static json_t *without_early_prices(struct change *c, size_t i)
+{
+	json_t *others = xcheck(json_array()), *change;
+	size_t k;
+
+	json_array_foreach(c->applied, k, change)
+	{
+		bool is_next = strncmp(json_text(change, "column"), "next_", 5) == 0;
+		const struct article *now = is_next ? row_of(&c->drafts[0], change) : NULL,
+				     *own = is_next ? row_of(&c->drafts[i], change) : NULL;
+		json_t *kept;
+
+		if (now == NULL || own == NULL || own->price == now->price || own->next_day == 0 ||
+		    own->next_day * INT64_C(86400) > c->live[i].starts_s) {
+			(void)json_array_append(others, change);
+		} else if (strcmp(json_text(change, "column"), "next_from") == 0) {
+			kept = json_pack(
+				"{s:s, s:O*, s:s, s:o}", "sku", own->sku, "stores",
+				json_object_get(change, "stores"), "column", "price_yuan", "now",
+				own->price < 0 ?
+					json_null() :
+					json_sprintf("%lld.%02lld", (long long)own->price / 100,
+						     (long long)own->price % 100));
+			note_kept(c, i, kept);
+			json_decref(kept);
+		}
+	}
+	return others;
+}
+
+static bool add_waiting(struct change *c, size_t i, const json_t *changes,
+			struct rule_changes_result *ret)
+{
+	if (!apply(c, i, changes, ret))
+		return false;
+	if (add_draft(c, i, &ret->source))
+		return true;
+	snprintf(
+		c->why, sizeof(c->why),
+		"they do not fit version %llu, which waits for its time; publish it again, or call it off",
+		(unsigned long long)c->live[i].version);
+	return false;
 }
 
 /* CG4 It gets only the changes that had an effect. For the others, its value was its own already. */
 static bool change_waiting(struct change *c, size_t i)
 {
 	struct rule_changes_result r = { 0 };
-	bool is_good = apply(c, i, c->applied, &r);
-	json_t *kept;
-	size_t k;
+	bool is_good = add_waiting(c, i, c->applied, &r);
+	json_t *fewer = is_good ? without_early_prices(c, i) : NULL;
 
-	if (is_good && !(is_good = add_draft(c, &r.source)))
-		snprintf(
-			c->why, sizeof(c->why),
-			"they do not fit version %llu, which waits for its time; publish it again, or call it off",
-			(unsigned long long)c->live[i].version);
-	json_array_foreach(r.conflicts, k, kept)
-	{
-		(void)json_object_update_new(
-			kept,
-			json_pack("{s:I, s:s}", "version", (json_int_t)c->live[i].version,
-				  "starts_at", pg_text(c->rows, (int)i, LIVE_SOURCES_STARTS_AT)));
-		if (json_array_size(c->result.kept) < RULES_CHANGES_SHOWN)
-			(void)json_array_append(c->result.kept, kept);
+	if (is_good && json_array_size(fewer) < json_array_size(c->applied)) {
+		rule_changes_finish(&r);
+		rules_draft_finish(&c->drafts[i]);
+		is_good = add_waiting(c, i, fewer, &r);
 	}
+	for (size_t k = 0; k < json_array_size(r.conflicts); k++)
+		note_kept(c, i, json_array_get(r.conflicts, k));
 	rule_changes_finish(&r);
+	json_decref(fewer);
 	return is_good;
 }
 
@@ -276,7 +363,7 @@ static void work(void *job)
 	else if (rule_changes_check(changes, c->why) < 0)
 		is_good = refuse(c, "changes", c->why);
 	else
-		is_good = change_in_force(c, changes);
+		is_good = are_others_called_off(c) && change_in_force(c, changes);
 	for (size_t i = 1; i < c->n_live && is_good; i++)
 		is_good = change_waiting(c, i);
 	if (is_good)
@@ -359,7 +446,8 @@ static bool list_versions(struct change *c, struct sqltext *ret)
 	}
 	sqltext_array_end(ret);
 	c->result.base_version = c->live[0].version;
-	return last == c->h->rules_version || refuse_unverified(c, c->h->rules_version);
+	return (last == c->h->rules_version && last - c->live[0].version <= CALLED_OFF_MAX) ||
+	       refuse_unverified(c, c->h->rules_version);
 }
 
 void rules_change(struct hqd *h, const struct rules_change_request *request,

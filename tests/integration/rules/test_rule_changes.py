@@ -102,6 +102,7 @@ class Approved(unittest.TestCase):
         self.assertEqual((outcomes[1]["why"], self.lin.source()[0]["promotions"]), ("changed_meanwhile", edits[:1]))
 
     def test_a_waiting_version_gets_the_changes_and_keeps_its_own_price(self):
+        self.publish(CATALOG, "--at", "2099-09-01")  # the next one calls it off
         waiting = self.publish(CATALOG.replace(",24,", ",30,"), "--at", "2099-03-01")
 
         proposal = self.waits(price("latte", "24", "26"), price("bread", "12", "13"))
@@ -116,6 +117,16 @@ class Approved(unittest.TestCase):
                           (waiting + 1, None, "zhao", {"latte": "26", "bread": "13"})])
         self.assertEqual((outcome, shelf(self.chain)["latte"]), ({"version": waiting + 1}, ("拿铁", 2600)))
         wait_until(lambda: self.lin.ask(f"GET rules/{waiting + 2}")[1]["rollout"][0]["state"] == "waiting")
+
+    def test_a_next_price_does_not_replace_a_waiting_version_s_own_price(self):
+        waiting = self.publish(CATALOG.replace(",24,", ",30,"), "--at", "2099-03-01")
+        cells = {"next_price_yuan": "28", "next_from": "2099-02-01"}
+
+        proposal = self.waits(*(price(sku, "", new, column) for sku in ("latte", "bread") for column, new in cells.items()))
+        self.zhao.approve(proposal)
+
+        self.assertEqual([(k["sku"], k["column"], k["now"]) for k in proposal["kept"]], [("latte", "price_yuan", "30.00")])
+        self.assertEqual([row.get("next_price_yuan") for row in self.lin.source(waiting + 2)[1].values()], [None, "28"])
 
     def test_changes_that_would_spoil_a_waiting_version_are_refused(self):
         waiting = self.publish(CATALOG + "tea,茶,tea,5,6901234567892\n", "--at", "2099-03-01")
@@ -174,15 +185,18 @@ class Approved(unittest.TestCase):
             self.assertIn(f"cannot verify version {version}", outcome["detail"])
 
     def test_the_database_s_owner_cannot_put_an_old_version_in_force_by_a_later_start(self):
-        version = self.publish(CATALOG.replace(",24,", ",30,"))
-        self.chain.sql("UPDATE trib.rule_set SET starts_at = '2099-01-01', effective_at = '2099-01-01'"
-                       f" WHERE version = {version}")
-        self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
+        for start in ("2099-01-01", "2099-09-01"):  # the later one looks called off by the version that waits
+            self.publish(CATALOG)
+            version = self.publish(CATALOG.replace(",24,", ",30,"))
+            self.publish(CATALOG, "--at", "2099-03-01")
+            self.chain.sql(f"UPDATE trib.rule_set SET starts_at = '{start}', effective_at = '{start}'"
+                           f" WHERE version = {version}")
+            self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
 
-        status, refusal = self.lin.propose(price("bread", "12", "13"))
+            status, refusal = self.lin.propose(price("bread", "12", "13"))
 
-        self.assertEqual(status, 400)
-        self.assertIn(f"cannot verify version {version}", refusal["error"]["detail"])
+            self.assertEqual(status, 400)
+            self.assertIn(f"cannot verify version {version}", refusal["error"]["detail"])
 
     def test_a_list_that_the_database_s_owner_has_changed_is_not_applied(self):
         proposal = self.waits(price("latte", "24", "29"))
@@ -397,36 +411,49 @@ class Interrupted(unittest.TestCase):
         self.assertEqual(self.rules.change(price("bread", "13", "14")), {"version": waiting + 3})
 
 
-@pytest.mark.extended
-class LargeCatalog(unittest.TestCase):
+@pytest.mark.slow
+class ManyVersions(unittest.TestCase):
+    """Each change of a price and a member price is followed by a member's sale in each store."""
 
-    def test_a_change_of_20000_articles_writes_little_and_the_check_reads_each_version_once(self):
-        chain = self.enterContext(Chain(stores=3))
-        rules, stores = Rules(chain), ("0101", "0102", "0103")
-        rules.publish({**CAFE, "prices": [{"id": "members", "list": "catalog.csv"}]},
-                      "sku,name,category,price_yuan,member_price_yuan,barcodes,cost_yuan\n" + "".join(
-                          f"A{n},商品名称第{n}号,c{n % 40},900,800,69{n * 7919:011},5\n" for n in range(20000)))
+    def change_and_sell(self, n_articles, n_changes, n_stores):
+        """Returns the bytes of WAL that each change has written, and the result of a full books check."""
+        chain = self.enterContext(Chain(stores=n_stores))
+        rules, stores, written = Rules(chain), [host["store"] for host in chain.stores()], []
+        version = rules.publish({**CAFE, "prices": [{"id": "members", "list": "catalog.csv"}]},
+                                "sku,name,category,price_yuan,member_price_yuan,barcodes,cost_yuan\n" + "".join(
+                                    f"A{n},商品名称第{n}号,c{n % 40},900,800,69{n * 7919:011},5\n" for n in range(n_articles)))
+        self.wait_saved(rules, version)
         for store in stores:
             chain.till(store, "POST", "/v1/cards", {"card_no": f"6{store}"})
-        written = []
 
-        for n in range(101):
+        for n in range(n_changes):
+            changed, following = (f"A{k * (n_articles // (n_changes + 1))}" for k in (n, n + 1))
+            member_price = 500 + n if n % 3 else None
             start = chain.sql("SELECT pg_current_wal_insert_lsn()")[0][0]
-            version = rules.change(price(f"A{n * 190}", "900", "901"),
-                                   price(f"A{n * 190}", "800", str(100 + n) if n % 5 else "", "member_price_yuan"))
-            rules.wait_in_force()
-            rules.ask("GET stock")  # HQ saves the articles before it answers
-            wait_until(lambda v=version: chain.sql("TABLE trib.article_version") == [[str(v["version"])]])
+            outcome = rules.change(price(changed, "900", "901"),
+                                   price(changed, "800", str(member_price or ""), "member_price_yuan"))
+            self.wait_saved(rules, outcome["version"])
             written.append(int(chain.sql(f"SELECT pg_current_wal_insert_lsn() - '{start}'")[0][0]))
-            for store in stores if n > 0 else ():
-                amount = (100 + n if n % 5 else 901) * 100 + 80000
-                lines = [{"sku": f"A{k * 190}", "qty": 1000, "amount": 90100} for k in (n, n + 1)]
-                order = {"order_no": f"S{n}", "card_no": f"6{store}", "lines": lines,
-                         "tenders": [{"type": "cash", "amount": amount}]}
-                self.assertEqual(chain.till(store, "POST", "/v1/sales", order)[0], 201)
+            order = {"order_no": f"S{n}", "tenders": [{"type": "cash", "amount": (member_price or 901) * 100 + 80000}],
+                     "lines": [{"sku": sku, "qty": 1000, "amount": 90100} for sku in (changed, following)]}
+            for store in stores:
+                self.assertEqual(chain.till(store, "POST", "/v1/sales", {**order, "card_no": f"6{store}"})[0], 201)
         chain.wait_booked()
-        proof = chain.tribctl("books", "check", "--full")
+        return written, chain.tribctl("books", "check", "--full")
 
-        print(f"WAL of a change: median {sorted(written)[50]}, most {max(written[1:])}; check: {proof['seconds']} s")
-        self.assertLess(max(written[1:]), 10 ** 6)  # the first may meet the rows of the file
+    def wait_saved(self, rules, version):
+        rules.wait_in_force()
+        rules.ask("GET stock")  # HQ saves the articles before it answers
+        wait_until(lambda: rules.chain.sql("TABLE trib.article_version") == [[str(version)]])
+
+    def test_the_check_prices_each_sale_by_the_member_prices_of_its_version(self):
+        _, proof = self.change_and_sell(n_articles=20, n_changes=4, n_stores=2)
+
+        self.assertEqual((proof["difference"], proof["rules_read"]), (0, 4))
+
+    @pytest.mark.extended
+    def test_a_change_of_20000_articles_writes_little_and_the_check_reads_each_version_once(self):
+        written, proof = self.change_and_sell(n_articles=20000, n_changes=100, n_stores=3)
+
+        self.assertLess(max(written), 10 ** 6)
         self.assertEqual((proof["difference"], proof["rules_read"]), (0, 100))

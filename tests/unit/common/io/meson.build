@@ -28,6 +28,7 @@ foreach name : [
   'payload',
   'member_code',
   'metrics',
+  'rule_changes',
   'rules_json',
   'sandbox',
   'service',
