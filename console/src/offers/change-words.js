@@ -34,12 +34,19 @@ const rowInWords = (row, source) =>
     .map(([column, title]) => `${title.replace(/（元）| \(yuan\)/, '')} ${cellInWords(column, row[column], source)}`)
     .join(' · ')
 
+const aside = text => (text ? t(`（${text}）`, ` (${text})`) : '')
+
+/* The proposer chooses a row's name. So the approver must also see which article has that SKU. */
+function rowName(sku, row, source) {
+  const [given, known] = [inLanguage(row.name, row.name_en), articlesOf(source).nameOf(sku)]
+  const isOther = known !== sku && known !== given
+  return `${given} ${sku}` + aside(isOther && t(`现名：${known}`, `now called ${known}`))
+}
+
 function articleTerms({ sku, stores, column, old, new: value }, source) {
   const row = !column && (value ?? old)
-  const name = row ? inLanguage(row.name, row.name_en) : articlesOf(source).nameOf(sku)
-  const label =
-    name +
-    (stores ? t(`（${listed(storesIn(stores).map(storeName))}）`, ` (${listed(storesIn(stores).map(storeName))})`) : '')
+  const where = stores && listed(storesIn(stores).map(storeName))
+  const label = (row ? rowName(sku, row, source) : articlesOf(source).nameOf(sku)) + aside(where)
   if (!column) return { label, words: cells => rowInWords(cells, source) }
   const title =
     column === 'price_yuan' ? '' : ' · ' + (columnTitles()[column] ?? column).replace(/（元）| \(yuan\)/, '')

@@ -15,7 +15,7 @@ import { may, user } from '../session.js'
 import { Budgets } from './budgets.js'
 import { summaryOf } from './change-words.js'
 import { CouponCounts } from './coupon-counts.js'
-import { addRule, beginChanges, draft, endRule, findRule, writeText } from './draft.js'
+import { addRule, beginChanges, beginFile, draft, endRule, findRule, writeText } from './draft.js'
 import { addPromise, couponOf, editPromise, endPromise, promiseInWords, readPromises } from './promises.js'
 import { idOf, inWords, kindOf, labelOf, rulesOf, sections, statusOf, storeNow } from './sentences.js'
 import { sourceReader } from './source.js'
@@ -183,7 +183,12 @@ function columnsOf(data, tab, uses) {
 }
 
 function chooseKind(data) {
-  const add = (section, model) => withDraft(data, file => editRule(section, addRule(file, section, model)))
+  function add(section, model) {
+    // No change can carry a price list, so its rule is published as a file.
+    if ('list' in model) beginFile(data.versions, data.newest)
+    else beginChanges(data.inForce)
+    editRule(section, addRule(draft.value.file, section, model))
+  }
   const kinds = section => html`<div key=${section.key}>
     <h3>${section.title}</h3>
     <p class="offer-kinds">

@@ -278,10 +278,13 @@ function termOf(version, proposal) {
 /* The version that another one or a proposal is compared with. Changes leave out the versions that wait. */
 function earlierThan(versions, version, proposal) {
   const isOfChanges = proposal?.subject.kind === 'rule_changes'
-  if (isOfChanges && !version) return versions.find(other => other.version === proposal.base_version)
+  if (isOfChanges && !version) return proposal.base_version > 0 && { version: proposal.base_version }
   const hadBegun = other => !other.starts_at || other.starts_at <= local(version.published_at).replace(' ', 'T')
   const number = version?.version ?? Number(proposal.subject.id)
-  return versions.find(other => other.version < number && (!isOfChanges || version.starts_at || hadBegun(other)))
+  const listed = versions.find(
+    other => other.version < number && (!isOfChanges || version.starts_at || hadBegun(other)),
+  )
+  return listed ?? (versions.at(-1)?.version > 1 && number > 1 && { version: number - 1 })
 }
 
 /* One version or proposal. A proposal that was approved is shown as its version. */
@@ -291,14 +294,17 @@ const One = {
     const sources = sourceReader()
     const one = load(async options => {
       const { versions, as_of: now } = await readVersions(options)
-      const find = n => versions.find(other => other.version === n)
-      const id = props.proposal ?? find(Number(props.version))?.proposal
+      // The list has only the newest 1,000 versions.
+      const find = async n =>
+        versions.find(other => other.version === n) ??
+        (n < versions.at(-1)?.version ? { ...(await get('/rules/' + n, options)), state: 'replaced' } : undefined)
+      const id = props.proposal ?? (await find(Number(props.version)))?.proposal
       const proposal = id && (await get('/proposals/' + encodeURIComponent(id), options))
-      const version = find(props.proposal ? proposal.outcome?.version : Number(props.version))
+      const version = await find(props.proposal ? proposal.outcome?.version : Number(props.version))
       if (!version && !['rules', 'rule_changes'].includes(proposal?.subject.kind)) throw NOT_FOUND
       const number = version?.version ?? (proposal.subject.kind === 'rules' && Number(proposal.subject.id))
       const earlier = earlierThan(versions, version, proposal)
-      const before = earlier && (await unlessLost(sources.version(earlier.version, options)))
+      const before = earlier ? await unlessLost(sources.version(earlier.version, options)) : undefined
       return {
         as_of: now,
         number,
