@@ -111,7 +111,16 @@ components:
         option_for:
           type: array
           items: {type: string}
-          description: It is an option for the articles of these categories.
+          description: It is an option. It is for the articles of these categories, unless they have `options`.
+        option_group:
+          type: string
+          description: >-
+            The name of its group, such as 杯型. A line takes at most one option of a group, and one portion of it.
+            The counter presets the first one that is on sale. A till need not send any.
+        options:
+          type: array
+          items: {type: string}
+          description: The SKUs of all its options, in their order. This store may lack some of them.
         points: {type: integer, minimum: 1, description: 'What a redemption costs. Absent: it cannot be redeemed.'}
         stocked: {type: boolean, default: false}
         first_count:

@@ -58,8 +58,18 @@ export const formerNames = new Map()
 export const articleOfSku = sku =>
   catalog.value.bySku.get(sku) ?? { sku, name: sku, ...formerNames.get(sku), on_sale: false }
 
-/* The options that are on sale for an article. */
-export const optionsOf = sku => catalog.value.options.filter(one => one.option_for.includes(articleOfSku(sku).category))
+/* The options that are on sale for an article: its own, or else those for its category. */
+export function optionsOf(sku) {
+  const { options, category } = articleOfSku(sku)
+  if (options) return options.map(articleOfSku).filter(one => one.option_for && one.on_sale !== false)
+  return catalog.value.options.filter(one => one.option_for.includes(category))
+}
+
+/* The SKUs of the first option on sale in each of the article's groups. */
+export const presetsOf = sku =>
+  optionsOf(sku)
+    .filter((one, i, all) => one.option_group && all.findIndex(other => other.option_group === one.option_group) === i)
+    .map(one => one.sku)
 
 export const articleName = article => t(article.name, article.name_en ?? article.name)
 

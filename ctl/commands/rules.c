@@ -315,7 +315,7 @@ const struct command rules_commands[] = {
 		  "   \"lines\": [{\"sku\": \"TEA-1\", \"category\": \"tea\", \"qty\": 1000, \"amount\": 1200}]}\n"
 		  "\n"
 		  "Its amounts are fen, qty is in thousandths, and at is the store's own time. Also known:\n"
-		  "min_price of a line, account_type, birthday, first_purchase, walk_in, store, region,\n"
+		  "min_price and option of a line, account_type, birthday, first_purchase, walk_in, store, region,\n"
 		  "coupons, use_points, tenders, and returns: [{\"line\": 1, \"qty\": 1000}]. A list of receipts\n"
 		  "gets a list of answers. With -o json, not_applied says of each rule why it did nothing.",
 	  .more_zh =
@@ -324,7 +324,7 @@ const struct command rules_commands[] = {
 		  "  {\"at\": \"2026-12-16T18:30:00+08:00\", \"tier\": \"vip\",\n"
 		  "   \"lines\": [{\"sku\": \"TEA-1\", \"category\": \"tea\", \"qty\": 1000, \"amount\": 1200}]}\n"
 		  "\n"
-		  "小票的金额单位为分，qty 以千分之一件计，at 按门店当地时间理解。还可以给出：各行的 min_price，以及\n"
+		  "小票的金额单位为分，qty 以千分之一件计，at 按门店当地时间理解。还可以给出：各行的 min_price 和 option，以及\n"
 		  "account_type、birthday、first_purchase、walk_in、store、region、coupons、use_points、\n"
 		  "tenders 和 returns: [{\"line\": 1, \"qty\": 1000}]。给出多张小票的列表时，逐张作答。使用 -o json 时，\n"
 		  "not_applied 说明各规则未生效的原因。" },

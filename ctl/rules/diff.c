@@ -223,6 +223,8 @@ static json_t *articles_of(const struct catalog *c)
 			a->is_service ? json_true() : NULL));
 
 		(void)json_object_set_new(row, "member_price_yuan", yuan_of(a->member_price));
+		(void)json_object_set_new(row, "option_group", json_string(a->option_group));
+		(void)json_object_set_new(row, "options", json_string(a->options));
 		if (a->next_day != 0) {
 			char from[DATE_TEXT_BYTES];
 

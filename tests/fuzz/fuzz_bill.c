@@ -73,7 +73,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		bill_file_finish(&f);
 	}
 	json_decref(till_list_read(path, &refusal));
-	json_decref(catalog_sheet_read(path, "catalog", &refusal));
+	json_decref(catalog_sheet_read(path, "catalog", NULL, &refusal));
 	(void)voucher_map_read((const char *)data, size, &map, &refusal);
 	json_decref(map.file);
 	assert(is_sound);

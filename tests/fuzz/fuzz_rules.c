@@ -99,9 +99,9 @@ static void ignore_finding(void *data, const struct rule_finding *finding)
 static void check_prices(const struct rule_file *file)
 {
 	static const char *const coupons[] = { "a", "b" };
-	const struct cart_line lines[] = { { "a", "c", 3000, 3001, 0 },
-					   { "b", "d", 1000, 500, 400 },
-					   { "c", NULL, 250, 77, 0 } };
+	const struct cart_line lines[] = { { "a", "c", 3000, 3001, 0, false },
+					   { "b", "d", 1000, 500, 400, true },
+					   { "c", NULL, 250, 77, 0, false } };
 	const struct cart r = { .at_s = 1797000000,
 				.lines = lines,
 				.n_lines = 3,

@@ -181,10 +181,15 @@ static bool is_listed(const struct run *run, const struct rule *rule, uint32_t s
 	return false;
 }
 
+/* An offer by quantity covers an option only by its SKU. Otherwise a topping would be the piece at half price. */
 static void find_lines(struct run *run, const struct rule *rule)
 {
+	bool skips_options = (rule->buy > 0 || rule->min_qty > 0) && rule->names[NAMES_SKU].n == 0;
+
 	run->n_covered = 0;
 	for (size_t i = 0; i < run->n; i++) {
+		if (skips_options && run->r->lines[i].is_option)
+			continue;
 		if (rule->covers_all ||
 		    (is_met(run, rule, NAMES_SKU, run->sku[i]) &&
 		     is_met(run, rule, NAMES_CATEGORIES, run->category[i]) &&

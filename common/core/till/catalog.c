@@ -185,34 +185,56 @@ static enum code fill_from_label(const struct till_context *t, struct sale_line 
 	return refuse(facts, why == ARTICLE_LABEL_UNKNOWN ? CODE_NO_RULE : CODE_BAD_VALUE, why);
 }
 
-/* CT20 *category is that of the last line that is no option, or NULL. The catalog may lack a till's article. */
-static enum code mark_line(const struct till_context *t, struct sale_line *l, const char **category,
-			   struct till_facts *facts)
+/* `drink` is NULL for a till's article that the catalog lacks. */
+static bool is_option_for(const struct article *option, const struct article *drink,
+			  const char *category)
+{
+	if (drink != NULL && drink->options != NULL)
+		return is_listed(drink->options, ';', option->sku);
+	category = drink != NULL ? drink->category : category;
+	return category != NULL && is_listed(option->option_for, ';', category);
+}
+
+/* Whether the line `l` doubles its group's choice. `drink` is the last line before it that is no option. */
+static bool is_second_choice(const struct till_context *t, const struct sale_line *drink,
+			     const struct sale_line *l, const char *group)
+{
+	for (const struct sale_line *other = drink + 1; other < l; other++) {
+		const char *its_group =
+			catalog_find(t->catalog, t->store, other->sku)->option_group;
+
+		if (its_group != NULL && strcmp(its_group, group) == 0)
+			return true;
+	}
+	return l->qty_milli > most(drink->qty_milli, SOLD_PIECE);
+}
+
+/* CT20 *drink is the last line that can have options, or NULL. The catalog may lack a till's article. */
+static enum code mark_line(const struct till_context *t, struct sale_line *l,
+			   const struct sale_line **drink, struct till_facts *facts)
 {
 	const struct article *article =
 		l->sku != NULL ? catalog_find(t->catalog, t->store, l->sku) : NULL;
-	const char *its_category = *category;
+	const char *its_sku;
 
-	if (article == NULL) {
-		*category = l->category;
-		return CODE_OK;
-	}
-	l->unit_grams = article->unit_grams;
-	if (article->option_for == NULL) {
-		*category = article->category;
+	l->unit_grams = article != NULL ? article->unit_grams : l->unit_grams;
+	if (article == NULL || article->option_for == NULL) {
+		*drink = l;
 		return CODE_OK;
 	}
 	l->is_option = l->for_sku == NULL;
-	if (!l->is_option) {
-		const struct article *drink = catalog_find(t->catalog, t->store, l->for_sku);
-
-		its_category = drink != NULL ? drink->category : NULL;
-		*category = NULL;
-	}
-	if (its_category != NULL && is_listed(article->option_for, ';', its_category))
-		return CODE_OK;
+	if (!l->is_option)
+		*drink = NULL;
+	its_sku = *drink != NULL ? (*drink)->sku : l->for_sku;
 	facts->article.sku = l->sku;
-	return refuse(facts, CODE_BAD_VALUE, ARTICLE_LONE_OPTION);
+	if (!is_option_for(article,
+			   its_sku != NULL ? catalog_find(t->catalog, t->store, its_sku) : NULL,
+			   *drink != NULL ? (*drink)->category : NULL))
+		return refuse(facts, CODE_BAD_VALUE, ARTICLE_LONE_OPTION);
+	if (l->is_option && article->option_group != NULL &&
+	    is_second_choice(t, *drink, l, article->option_group))
+		return refuse(facts, CODE_BAD_VALUE, ARTICLE_SECOND_CHOICE);
+	return CODE_OK;
 }
 
 static bool changes_price(const struct sale_line *l)
@@ -225,7 +247,7 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 {
 	struct sale_line *lines = arena_alloc(a, (cmd->n_lines + 1) * sizeof(*lines));
 	int64_t sum = cmd->n_lines > 0 ? 0 : cmd->amount;
-	const char *category = NULL;
+	const struct sale_line *drink = NULL;
 
 	if (lines == NULL || cmd->n_lines > SALE_MAX_LINES)
 		return CODE_INTERNAL;
@@ -244,7 +266,7 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 		else if (!money_is_amount(lines[i].amount, 0))
 			c = CODE_BAD_VALUE;
 		if (c == CODE_OK)
-			c = mark_line(t, &lines[i], &category, facts);
+			c = mark_line(t, &lines[i], &drink, facts);
 		if (c != CODE_OK)
 			return c;
 		sum += lines[i].amount;

@@ -8,9 +8,10 @@
  *   CT7  On a counter's lane, a line's amount and category and a redemption's points come from the catalog.
  *        Another amount needs the right to change prices. The rules then treat it as the shelf price, and the
  *        line records the catalog's amount too. Only a weighed article is sold in parts of its unit.
- *   CT20 On every lane, an option's line follows a line of a category that it is for, or another option of that
- *        line. A refund of that line returns its options in proportion. An option that names its drink instead,
- *        as after a package's use, is an ordinary line.
+ *   CT20 On every lane, an option's line follows a line of an article that it is for, or another option of that
+ *        line. That line has at most one option of each group, and only one portion of it. A refund of that line
+ *        returns its options in proportion. An option that names its drink instead, as after a package's use, is an
+ *        ordinary line.
  *   CG5  From a row's `next_day` on, by the store's calendar, its `next_price` is its price. So a store that is
  *        offline changes the price on that day too.
  */
@@ -28,7 +29,11 @@ struct article { /* a text that the row lacks is NULL */
 	const char *sku, *name, *name_en, *category;
 	const char *barcodes, *stores; /* with one space between two */
 	const char *unit; /* any text; that of a weighed article is sold_unit() */
-	const char *option_for; /* categories, with a semicolon between two */
+	/* Categories, with a semicolon between two. Each option has this, but it may be empty. */
+	const char *option_for;
+	const char *option_group; /* whose options exclude each other */
+	/* SKUs, listed alike, which replace the options for its category. Empty: it has none. */
+	const char *options;
 	uint32_t unit_grams; /* what its unit weighs; 0: it is sold by the piece */
 	int64_t price, cost; /* of one piece or unit, in fen; or ARTICLE_NO_AMOUNT */
 	int64_t next_price; /* replaces `price` from `next_day` on: see article_on() */

@@ -265,6 +265,7 @@ enum article_refusal {
 	ARTICLE_NOT_WEIGHED,
 	ARTICLE_NO_WEIGHT,
 	ARTICLE_LONE_OPTION,
+	ARTICLE_SECOND_CHOICE, /* in one group of options */
 	ARTICLE_LABEL_FORMAT,
 	ARTICLE_LABEL_CHECK_DIGIT,
 	ARTICLE_LABEL_UNKNOWN, /* no article has its number */

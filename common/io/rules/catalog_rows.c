@@ -12,11 +12,13 @@
 #include "common/io/date.h"
 #include "common/io/rules/price_list.h"
 #include "common/io/rules/rules_compile.h"
+#include "common/io/utf8.h"
 
 #define DIGITS "0123456789"
 #define CODE_MAX_BYTES 64 /* an SKU, a category, a barcode or a store */
 #define LIST_MAX_BYTES 16384
 #define NUMBER_MAX_DIGITS 7 /* a barcode in the wrong column has more */
+#define NO_OPTIONS "-" /* an empty cell leaves an article those of its category */
 #define QUANTITY_MAX_DIGITS 6 /* as STOCK_QTY_MAX */
 
 enum column {
@@ -41,6 +43,8 @@ enum column {
 	COLUMN_SERVICE,
 	COLUMN_NEXT_PRICE,
 	COLUMN_NEXT_FROM,
+	COLUMN_OPTION_GROUP,
+	COLUMN_OPTIONS,
 	N_COLUMNS
 };
 
@@ -64,7 +68,9 @@ static const char *const headings[N_COLUMNS] = { "sku",
 						 "first_count",
 						 "service",
 						 "next_price_yuan",
-						 "next_from" };
+						 "next_from",
+						 "option_group",
+						 "options" };
 
 bool catalog_is_heading(const char *text)
 {
@@ -381,11 +387,11 @@ static void read_unit(struct reader *r, struct article *a)
 		a->unit = sold_unit(a->unit_grams);
 }
 
-/* Rewrite the cell with one semicolon between two categories. A category may have spaces within it. */
-static void read_option_for(struct reader *r, struct article *a)
+/* Rewrite the cell with one semicolon between two names. A category or an SKU may have spaces within it. */
+static const char *read_names(struct reader *r, enum column c)
 {
-	const char *from = read_text(r, COLUMN_OPTION_FOR, LIST_MAX_BYTES);
-	char *first = r->cells[COLUMN_OPTION_FOR], *to = first;
+	const char *from = read_text(r, c, LIST_MAX_BYTES);
+	char *first = r->cells[c], *to = first;
 
 	while (from != NULL && *from != '\0') {
 		size_t n = 0;
@@ -401,9 +407,24 @@ static void read_option_for(struct reader *r, struct article *a)
 			*to++ = ';';
 	}
 	if (to == first)
-		return;
+		return NULL;
 	*to = '\0';
-	a->option_for = first;
+	return first;
+}
+
+static void read_options(struct reader *r, struct article *a)
+{
+	a->options = read_names(r, COLUMN_OPTIONS);
+	a->option_for = read_names(r, COLUMN_OPTION_FOR);
+	a->option_group = read_text(r, COLUMN_OPTION_GROUP, CODE_MAX_BYTES);
+	if (a->options != NULL && strcmp(a->options, NO_OPTIONS) == 0)
+		a->options = "";
+	if (a->option_for == NULL && a->option_group == NULL)
+		return;
+	if (a->option_for == NULL)
+		a->option_for = "";
+	if (a->options != NULL)
+		fail(r, COLUMN_OPTIONS, "an option cannot have options");
 	if (a->unit_grams != 0)
 		fail(r, COLUMN_UNIT, "an option cannot be sold by weight");
 	if (a->price == ARTICLE_NO_AMOUNT)
@@ -443,7 +464,7 @@ static void read_row(struct reader *r)
 	read_next_price(r, a);
 	a->cost = read_yuan(r, COLUMN_COST);
 	read_unit(r, a);
-	read_option_for(r, a);
+	read_options(r, a);
 	a->points = read_whole(r, COLUMN_POINTS, 1, 0);
 	a->min_stock = read_whole(r, COLUMN_MIN_STOCK, 0, ARTICLE_NO_AMOUNT);
 	a->member_price = read_yuan(r, COLUMN_MEMBER_PRICE);
@@ -557,6 +578,33 @@ static void check_member_prices(struct reader *r)
 	}
 }
 
+/* Each SKU in `options` must be an option in some row, or a mistyped one would be missing unnoticed. */
+static void check_options(struct reader *r)
+{
+	const struct catalog *c = &r->o->catalog;
+	json_t *known = json_object();
+
+	for (size_t i = 0; i < c->n; i++) {
+		if (c->rows[i].option_for != NULL)
+			note(r, known, c->rows[i].sku, 1);
+	}
+	for (size_t i = 0; i < c->n && r->result == 0; i++) {
+		r->line = c->rows[i].line;
+		for (const char *at = c->rows[i].options; at != NULL && *at != '\0';
+		     at += *at == ';') {
+			size_t len = strcspn(at, ";");
+
+			if (json_object_getn(known, at, len) == NULL)
+				fail(r, COLUMN_OPTIONS, "no option has the SKU '%.*s'",
+				     (int)(len <= CODE_MAX_BYTES ? len :
+								   utf8_cut(at, CODE_MAX_BYTES)),
+				     at);
+			at += len;
+		}
+	}
+	json_decref(known);
+}
+
 int catalog_rows_read(struct catalog_owned *o, size_t len, json_t *names,
 		      catalog_mistake_sink *sink, void *data, char *err)
 {
@@ -592,5 +640,6 @@ int catalog_rows_read(struct catalog_owned *o, size_t len, json_t *names,
 		o->by_sku[i] = &o->rows[i];
 	qsort(o->by_sku, o->catalog.n, sizeof(*o->by_sku), compare_rows);
 	check_member_prices(&r);
+	check_options(&r);
 	return r.result;
 }

@@ -60,6 +60,7 @@ static void read_lines(struct body_scope *top, struct receipt_file *f)
 		line->amount = body_int(&s, "amount", BODY_REQUIRED, 0, PRICING_AMOUNT_MAX, 0);
 		line->min_price =
 			body_int(&s, "min_price", BODY_OPTIONAL, 0, PRICING_AMOUNT_MAX, 0);
+		line->is_option = body_bool(&s, "option", BODY_OPTIONAL, false);
 		body_end(&s);
 		sum += line->amount;
 	}

@@ -6,12 +6,12 @@
 //   price?    of one piece or unit, if the cashier has entered it
 //   label?    `{code, qty, amount, listed?, price?}`: a scale's label, as the host has read it, and the catalog's
 //             amount and price at that time
-//   options?  SKUs; each piece gets each of them
+//   options?  SKUs; each piece gets each of them. A new line has the preset of each group
 //   note?     for the bar's slip; the host's entry never has it
 //   appointment?  the id of the appointment that has added it
 //   forSku?   the line is an option of this article, which a package pays
 //   staff?    the employee who is credited with it, perhaps with the other fields of `creditOf()`
-import { articleOfSku } from '../catalog.js'
+import { articleOfSku, presetsOf } from '../catalog.js'
 import { creditKey, creditOf } from '../parts/staff.js'
 
 export const PIECE = 1000
@@ -38,7 +38,10 @@ export function priceChange({ sku, price, label }) {
 /* Whether the line stands for one weighing, so that it cannot have more pieces. */
 export const isMeasured = line => Boolean(line.weight || line.label)
 
-export const isPlain = line => !isMeasured(line) && !line.options?.length && !line.note
+const sorted = (skus = []) => [...skus].sort().join('\n')
+
+/* Whether the customer has no wish: the line has only its presets. */
+export const isPlain = line => !isMeasured(line) && sorted(line.options) === sorted(presetsOf(line.sku)) && !line.note
 
 /* Whether two lines may become one. */
 export const canMerge = (one, other) =>

@@ -1,5 +1,6 @@
 // The sale in progress: its draft and its member. plan.js asks the host for its price.
 import { call, isHostDown, mistake, refusal } from '../api.js'
+import { presetsOf } from '../catalog.js'
 import { createSlot } from '../drafts.js'
 import { codeForSale, forgetCode } from '../members/member-code.js'
 import { warn } from '../parts/notice.js'
@@ -201,10 +202,11 @@ export function edit(change) {
 
 /* `more` has the line's other fields. */
 export function addLine(sku, more) {
-  const line = { sku, pieces: 1, ...creditOf(draft()), ...more }
+  const options = presetsOf(sku)
+  const line = { sku, pieces: 1, ...(options.length > 0 && { options }), ...creditOf(draft()), ...more }
   const at = draft().lines.findIndex(other => canMerge(line, other))
   if (at >= 0) return setPieces(at, draft().lines[at].pieces + line.pieces)
-  if (requestLines(draft().lines).length >= MAX_LINES)
+  if (requestLines([...draft().lines, line]).length > MAX_LINES)
     throw mistake('一单最多 500 行，请先收款。', 'A sale has at most 500 lines. Charge these first.')
   edit(({ lines }) => (sale.selected = lines.push(line) - 1))
 }

@@ -130,6 +130,8 @@ class World:
             line["category"] = SKUS[sku]
         if self.maybe(0.25):
             line["min_price"] = self.prng.randint(0, piece + 100)
+        if self.maybe(0.15):
+            line["option"] = True
         return line
 
     def receipt(self):

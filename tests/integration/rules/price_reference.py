@@ -122,6 +122,7 @@ class Receipt:
                 if ("sku" not in rule or line["sku"] in rule["sku"])
                 and ("categories" not in rule or line.get("category") in rule["categories"])
                 and line.get("category") not in rule.get("categories_except", ())
+                and not (line.get("option") and ("buy" in rule or rule.get("min_qty")) and "sku" not in rule)
                 and ("list" not in rule or line["sku"] in self.lists[rule["list"]])]
 
     def price_of(self, rule, i):

@@ -105,7 +105,7 @@ static void put_account_types(const struct till_context *t, struct json_writer *
 static void put_list(const char *key, const char *list, const char *separator,
 		     struct json_writer *w)
 {
-	char *copy = xstrdup(list), *rest = copy;
+	char *copy = xstrdup(list), *rest = *list != '\0' ? copy : NULL;
 
 	writer_key(w, key);
 	writer_raw(w, "[");
@@ -149,6 +149,10 @@ static void put_article(const struct article *a, bool is_off_sale_here, struct j
 		writer_key_bool(w, "weighed", true);
 	if (a->option_for != NULL)
 		put_list("option_for", a->option_for, ";", w);
+	if (a->option_group != NULL)
+		writer_key_string(w, "option_group", a->option_group);
+	if (a->options != NULL)
+		put_list("options", a->options, ";", w);
 	if (a->points > 0)
 		writer_key_int(w, "points", a->points);
 	if (a->is_stocked)
@@ -219,7 +223,7 @@ void handle_catalog(struct call *call)
 	char tag[TAG_BYTES];
 	int64_t now = store_time_ms(s);
 	const struct till_context t = { .wall_ms = now,
- .today = time_zone_day(now),
+					.today = time_zone_day(now),
 					.utc_offset_min = time_zone_offset_min(now),
 					.store = s->agent->id.store,
 					.region = s->agent->region,
