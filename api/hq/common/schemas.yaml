@@ -614,7 +614,9 @@ components:
         type: object
         required: [code, text]
         properties:
-          code: {type: string, enum: [above_balance_max, irreversible, never_sold, voids_coupons, holds_renewals]}
+          code:
+            type: string
+            enum: [above_balance_max, irreversible, never_sold, voids_coupons, holds_renewals, odd_price]
           text: {$ref: '#/components/schemas/Text'}
 
     Campaign:

@@ -5,10 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/catalog.h"
 #include "common/core/till/rules.h"
 #include "common/core/till/top_up_limits.h"
 #include "common/io/rules/top_up_overlaps.h"
+#include "common/io/utf8.h"
 
+#define ARTICLES_NAMED_MAX 10
+#define NAME_MAX_BYTES 90
 #define YUAN_BYTES 32
 
 #define DAY_S INT64_C(86400)
@@ -449,6 +453,50 @@ static void check_package(const struct search *s, size_t i)
 	s->sink(s->data, &finding);
 }
 
+/* False: its prices look right. The Chinese sentence is made by matching this one, which a colon would break. */
+static bool describe_prices(const struct article *a, char text[FINDING_BYTES])
+{
+	char name[NAME_MAX_BYTES + 1], low[YUAN_BYTES], high[YUAN_BYTES];
+	int64_t price = a->next_day != 0 && a->next_price < a->price ? a->next_price : a->price;
+
+	snprintf(name, sizeof(name), "%.*s", (int)utf8_cut(a->name, NAME_MAX_BYTES), a->name);
+	for (char *colon = name; (colon = strchr(colon, ':')) != NULL;)
+		*colon = ' ';
+	if (a->member_price != ARTICLE_NO_AMOUNT && 2 * a->member_price < a->price)
+		snprintf(text, FINDING_BYTES,
+			 "members pay %s for '%s', less than half of its price, %s",
+			 yuan(a->member_price, low), name, yuan(a->price, high));
+	else if (a->member_price != ARTICLE_NO_AMOUNT && a->member_price < a->cost)
+		snprintf(text, FINDING_BYTES, "members pay %s for '%s', less than its cost, %s",
+			 yuan(a->member_price, low), name, yuan(a->cost, high));
+	else if (price != ARTICLE_NO_AMOUNT && price < a->cost && a->option_for == NULL)
+		snprintf(text, FINDING_BYTES, "'%s' sells for %s, less than its cost, %s", name,
+			 yuan(price, low), yuan(a->cost, high));
+	else
+		return false;
+	return true;
+}
+
+void rule_findings_of_prices(const struct rule_file *f, const json_t *skus, rule_finding_sink *sink,
+			     void *data)
+{
+	struct rule_finding finding = { .position = "counter.catalog" };
+	size_t n = 0;
+
+	for (size_t i = 0; f->catalog != NULL && i < f->catalog->n; i++) {
+		const struct article *a = &f->catalog->rows[i];
+
+		if (a->is_on_sale && (skus == NULL || json_object_get(skus, a->sku) != NULL) &&
+		    describe_prices(a, finding.text) && n++ < ARTICLES_NAMED_MAX)
+			sink(data, &finding);
+	}
+	if (n <= ARTICLES_NAMED_MAX)
+		return;
+	snprintf(finding.text, sizeof(finding.text), "%zu more articles have such prices",
+		 n - ARTICLES_NAMED_MAX);
+	sink(data, &finding);
+}
+
 int rule_findings(const struct rule_file *f, int64_t max_share, rule_finding_sink *sink, void *data)
 {
 	struct search s = { .file = f, .max_share = max_share, .sink = sink, .data = data };
@@ -485,6 +533,7 @@ int rule_findings(const struct rule_file *f, int64_t max_share, rule_finding_sin
 	}
 	for (size_t i = 0; i < f->set->n_packages; i++)
 		check_package(&s, i);
+	rule_findings_of_prices(f, NULL, sink, data);
 	free(all);
 	free(s.sorted);
 	return 0;

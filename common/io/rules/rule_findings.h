@@ -24,4 +24,9 @@ typedef void rule_finding_sink(void *data, const struct rule_finding *finding);
 int MUST_CHECK rule_findings(const struct rule_file *f, int64_t max_share, rule_finding_sink *sink,
 			     void *data);
 
+/* The part of those findings that names articles whose prices look mistyped: the first few, and a count of the others.
+ * `skus` is a JSON object whose keys are the articles to examine, or NULL for all. */
+void rule_findings_of_prices(const struct rule_file *f, const json_t *skus, rule_finding_sink *sink,
+			     void *data);
+
 #endif

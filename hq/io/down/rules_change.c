@@ -7,6 +7,7 @@
 #include "common/io/background.h"
 #include "common/io/json_text.h"
 #include "common/io/rules/rule_changes.h"
+#include "common/io/rules/rule_words.h"
 #include "common/io/utf8.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
@@ -37,7 +38,7 @@ struct change {
 	/* What the thread makes. All is owned. */
 	struct rules_draft drafts[VERSIONS_MAX];
 	size_t n_drafts;
-	json_t *applied;
+	json_t *applied, *warnings;
 	json_t *stored; /* a set of the names of parts, which the database has or is about to get */
 	struct sqltext parts; /* those that it lacks */
 	struct rule_bytes top;
@@ -57,6 +58,7 @@ static void finish(struct change *c, int err, const char *message)
 	json_decref(c->result.first);
 	json_decref(c->result.kept);
 	json_decref(c->stored);
+	json_decref(c->warnings);
 	sqltext_finish(&c->parts);
 	PQclear(c->rows);
 	free(c->top.data);
@@ -334,6 +336,31 @@ static void hash_list(struct change *c)
 	sodium_bin2hex(c->result.hash, sizeof(c->result.hash), hash, sizeof(hash));
 }
 
+static void add_odd_price(void *warnings, const struct rule_finding *finding)
+{
+	char zh[RULE_TEXT_BYTES];
+
+	(void)json_array_append_new(
+		warnings, json_pack("{s:s, s:{s:s, s:s}}", "code", "odd_price", "text", "zh",
+				    rule_words_zh(finding->text, zh), "en", finding->text));
+}
+
+/* Only of the articles whose amounts change. Others may sell below their cost on purpose. */
+static void find_odd_prices(struct change *c)
+{
+	json_t *skus = xcheck(json_object()), *change;
+	size_t i;
+
+	json_array_foreach(c->applied, i, change)
+	{
+		if (json_is_object(json_object_get(change, "new")) ||
+		    strstr(json_text(change, "column"), "_yuan") != NULL)
+			(void)json_object_set(skus, json_text(change, "sku"), json_true());
+	}
+	rule_findings_of_prices(c->drafts[0].file, skus, add_odd_price, c->warnings);
+	json_decref(skus);
+}
+
 /* A change without effect is left out. The approver could not see it, and it might have one later. */
 static void describe(struct change *c)
 {
@@ -349,6 +376,7 @@ static void describe(struct change *c)
 		abort();
 	c->result.top = (ProtobufCBinaryData){ c->top.len, c->top.data };
 	c->names = rule_names_list(d->file);
+	find_odd_prices(c);
 }
 
 static void work(void *job)
@@ -383,6 +411,8 @@ static void on_published(void *ctx, const struct rules_result *r)
 		return;
 	}
 	c->result.published = *r;
+	(void)json_array_extend(c->warnings, r->warnings);
+	c->result.published.warnings = json_array_size(c->warnings) > 0 ? c->warnings : NULL;
 	finish(c, r->err, r->message);
 }
 
@@ -467,6 +497,7 @@ void rules_change(struct hqd *h, const struct rules_change_request *request,
 			      .today = hq_today(),
 			      .next_version = rules_next_version(h),
 			      .stored = xcheck(json_object()),
+			      .warnings = xcheck(json_array()),
 			      .result.first = xcheck(json_array()),
 			      .result.kept = xcheck(json_array()) };
 	if (list_versions(c, &versions))
