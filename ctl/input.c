@@ -64,7 +64,7 @@ static void say_each(const json_t *sentences)
 static char *read_catalog(const char *path, const char *name, size_t *ret_len, char *err)
 {
 	struct file_refusal refusal;
-	json_t *read = catalog_sheet_read(path, name, &refusal);
+	json_t *read = catalog_sheet_read(path, name, NULL, &refusal);
 	const json_t *catalog = json_object_get(read, "catalog");
 	char *text = catalog != NULL ? xstrdup(json_string_value(catalog)) : NULL;
 

@@ -215,6 +215,9 @@ static const struct catalog_column columns[] = {
 	{ "weighed", "Sold by weight", "是否称重", "计价方式|称重商品|是否称重商品",
 	  rewrite_weighed },
 	{ "option_for", "Option for", "做法适用类别", "适用类别|适用分类|加料适用分类", NULL },
+	{ "option_group", "Option group", "做法组", "做法分组|口味组|modifierset|modifiergroup",
+	  NULL },
+	{ "options", "Own options", "专用做法编码", "", NULL },
 	{ "points", "Points", "兑换积分", "", rewrite_points },
 	{ "stores", "Only in stores", "仅限门店", "", NULL },
 	{ "stocked", "Stocked", "管理库存", "是否管理库存|库存管理|trackstock", rewrite_flag },
@@ -269,4 +272,28 @@ const struct catalog_column *catalog_column_find(const char *heading, int *ret_r
 		}
 	}
 	return NULL;
+}
+
+const struct catalog_column *catalog_column_of(const char *key)
+{
+	for (size_t i = 0; i < sizeof(columns) / sizeof(columns[0]); i++) {
+		if (strcmp(columns[i].key, key) == 0)
+			return &columns[i];
+	}
+	return NULL;
+}
+
+bool catalog_column_is_like_price(const char *heading)
+{
+	char plain[SHEET_CELL_BYTES];
+	const char *end = plain_heading(heading, plain);
+
+	if (cell_contains(
+		    plain,
+		    "会员|进|成本|采购|批发|供|配送|结算|最低|最高|原|特|促销|vip|member|cost|buy|"
+		    "purchase|wholesale|supplier|min|max"))
+		return false;
+	while (*end != '\0' && !cell_word(end, "单价|售价|卖价|价格|price"))
+		end++;
+	return *end != '\0';
 }

@@ -14,4 +14,10 @@ struct catalog_column {
 /* The column that a heading means, or NULL. Of two headings for one key, the lower rank fits better. */
 const struct catalog_column *catalog_column_find(const char *heading, int *ret_rank);
 
+/* The column with this key, or NULL. */
+const struct catalog_column *catalog_column_of(const char *key);
+
+/* Whether a heading that means no column ends like that of a shelf price, such as 含税零售价. */
+bool catalog_column_is_like_price(const char *heading);
+
 #endif

@@ -21,10 +21,14 @@
 #define REQUIRED_KEYS "sku|name|category|price_yuan"
 #define MERGED_KEYS "variant|more_barcodes|scale_code|weighed"
 #define NOTE_MAX_NAMES 5
+#define CHOSEN_RANK (-1) /* before any heading that is recognised */
 
 struct reading {
 	const char *name;
+	const json_t *chosen;
 	struct file_refusal *refusal;
+	json_t *listed; /* as "columns" of the answer: of the headings, or else of the row that is most like them */
+	size_t likeness; /* of that row */
 	int n_columns; /* 0: the headings are not found yet */
 	struct cell headings[SHEET_MAX_COLUMNS];
 	const struct catalog_column *columns[SHEET_MAX_COLUMNS]; /* NULL: it is ignored */
@@ -42,6 +46,11 @@ static uint32_t line_of(const json_t *row)
 static void put(json_t *object, const char *key, json_t *value)
 {
 	(void)json_object_set_new(object, key, value);
+}
+
+static bool is_option(const json_t *row)
+{
+	return *json_text(row, "option_for") != '\0' || *json_text(row, "option_group") != '\0';
 }
 
 static int column_of(const struct reading *r, const char *key)
@@ -133,6 +142,76 @@ static void choose_columns(struct reading *r, uint32_t line, const int *ranks)
 	}
 }
 
+/* The user's choice for a heading, or NULL. */
+static const json_t *choice_for(const struct reading *r, const char *heading)
+{
+	const json_t *choice;
+	size_t i;
+
+	json_array_foreach(r->chosen, i, choice)
+	{
+		if (strcmp(json_text(choice, "heading"), heading) == 0)
+			return choice;
+	}
+	return NULL;
+}
+
+static const struct catalog_column *find_column(const struct reading *r, const char *heading,
+						int *ret_rank)
+{
+	const json_t *choice = choice_for(r, heading);
+
+	*ret_rank = CHOSEN_RANK;
+	return choice != NULL ? catalog_column_of(json_text(choice, "key")) :
+				catalog_column_find(heading, ret_rank);
+}
+
+/* Of several such headings, the user must choose one. */
+static void guess_price(struct reading *r)
+{
+	int found = -1, n = 0;
+
+	for (int i = 0; i < r->n_columns; i++) {
+		const char *heading = r->headings[i].text;
+
+		if (r->columns[i] == NULL && choice_for(r, heading) == NULL &&
+		    catalog_column_is_like_price(heading)) {
+			found = i;
+			n++;
+		}
+	}
+	if (n != 1)
+		return;
+	r->columns[found] = catalog_column_of("price_yuan");
+	(void)json_array_append_new(
+		r->notes,
+		json_sprintf(T("%s: the column %s is read as the price", "%s：已把“%s”列当作售价"),
+			     r->name, r->headings[found].text));
+}
+
+/* Keep this row's columns for the user, if they are the headings, or more like them than those of the rows above. */
+static void list_columns(struct reading *r, bool are_headings)
+{
+	json_t *listed = xcheck(json_array());
+	size_t likeness = 0;
+
+	for (int i = 0; i < r->n_columns; i++) {
+		if (r->headings[i].text[0] == '\0')
+			continue;
+		likeness += r->columns[i] != NULL;
+		(void)json_array_append_new(
+			listed, json_pack("{s:s, s:s*}", "heading", r->headings[i].text, "key",
+					  r->columns[i] != NULL ? r->columns[i]->key : NULL));
+	}
+	if (are_headings ||
+	    (json_array_size(listed) > 1 && (r->listed == NULL || likeness > r->likeness))) {
+		json_decref(r->listed);
+		r->listed = json_incref(listed);
+		r->likeness = likeness;
+	}
+	json_decref(listed);
+}
+
 /* The headings are the first row that has a name and a price. Rows above it are titles. */
 static void read_headings(struct reading *r, const struct sheet *s)
 {
@@ -141,13 +220,17 @@ static void read_headings(struct reading *r, const struct sheet *s)
 	r->n_columns = (int)s->n_cells;
 	for (int i = 0; i < r->n_columns; i++) {
 		r->headings[i] = one_line(&s->cells[i]);
-		r->columns[i] = catalog_column_find(r->headings[i].text, &ranks[i]);
+		r->columns[i] = find_column(r, r->headings[i].text, &ranks[i]);
 	}
+	if (column_of(r, "name") >= 0 && column_of(r, "price_yuan") < 0)
+		guess_price(r);
 	if (column_of(r, "name") < 0 || column_of(r, "price_yuan") < 0) {
+		list_columns(r, false);
 		r->n_columns = 0;
 		return;
 	}
 	choose_columns(r, s->line, ranks);
+	list_columns(r, true);
 	note_ignored(r);
 }
 
@@ -198,7 +281,7 @@ static void take_unit_of(struct reading *r, json_t *row, const char *key)
 	char plain[SHEET_CELL_BYTES];
 	const char *unit = NULL;
 
-	if (*json_text(row, key) == '\0' || *json_text(row, "option_for") != '\0')
+	if (*json_text(row, key) == '\0' || is_option(row))
 		return;
 	cell_narrow(r->headings[column_of(r, key)].text, " ", plain);
 	if (cell_contains(plain, "/斤|每斤|/500g|/500克"))
@@ -219,6 +302,10 @@ static void settle_unit(struct reading *r, json_t *row)
 	take_unit_of(r, row, "price_yuan");
 	take_unit_of(r, row, "member_price_yuan");
 	take_unit_of(r, row, "cost_yuan");
+	if (*json_text(row, "weighed") != '\0' && *json_text(row, "unit") == '\0') {
+		put(row, "unit", json_string("kg"));
+		put(row, "is_unit_assumed", json_string("yes"));
+	}
 	if (*json_text(row, "weighed") != '\0' && !cell_word(json_text(row, "unit"), "kg|斤"))
 		add_mistake(r, line_of(row), column_of(r, "weighed"),
 			    T("a weighed article needs the unit kg or 斤",
@@ -480,8 +567,8 @@ static void note_articles(struct reading *r, const char *key, const char *words,
 	{
 		json_t *before = names;
 
-		if (*json_text(row, "option_for") != '\0' ||
-		    !cell_word(json_text(row, key), words) || ++n > NOTE_MAX_NAMES)
+		if (is_option(row) || !cell_word(json_text(row, key), words) ||
+		    ++n > NOTE_MAX_NAMES)
 			continue;
 		names = xcheck(json_sprintf("%s%s%s", json_string_value(before),
 					    n > 1 ? T(", ", "、") : "", json_text(row, "name")));
@@ -507,6 +594,9 @@ static void add_notes(struct reading *r)
 	note_articles(r, "unit", "g|克|两|500g|500克|lb|磅",
 		      T("sold by the piece, since only kg and 斤 are weighed",
 			"按件销售，单位为 kg 或斤才能称重"));
+	note_articles(r, "is_unit_assumed", "yes",
+		      T("weighed, but without a unit, so their prices are taken as for 1 kg",
+			"称重商品没有单位，售价按每公斤计"));
 	if (count_filled(r->rows, "category") > 0)
 		note_articles(r, "category", "|",
 			      T("without a category; are cells merged?",
@@ -529,16 +619,19 @@ static void add_notes(struct reading *r)
 /* False: see r->refusal. *ret is set only if there is no mistake. */
 static bool convert(struct reading *r, const char *path, char **ret)
 {
+	const char *no_headings =
+		T("no row has the headings of a catalog; call one column Name, and one Price",
+		  "找不到表头，至少要有“名称”和“售价”两列");
 	char *text;
 	int result;
 
 	if (!figures_read_sheet(path, on_row, r, r->refusal))
 		return false;
+	if (r->n_columns == 0 && r->listed == NULL)
+		return figures_refuse(r->refusal, 0, "%s", no_headings);
 	if (r->n_columns == 0)
-		return figures_refuse(
-			r->refusal, 0,
-			T("no row has the headings of a catalog; call one column Name, and one Price",
-			  "找不到表头，至少要有“名称”和“售价”两列"));
+		return json_array_append_new(r->mistakes, json_sprintf(T("%s: %s", "%s：%s"),
+								       r->name, no_headings)) == 0;
 	if (json_array_size(r->rows) == 0)
 		return figures_refuse(r->refusal, 0, T("has no articles", "没有商品"));
 	fill_skus(r->rows);
@@ -579,20 +672,23 @@ static char *read_unchanged(const char *path)
 	return text;
 }
 
-json_t *catalog_sheet_read(const char *path, const char *name, struct file_refusal *ret_refusal)
+json_t *catalog_sheet_read(const char *path, const char *name, const json_t *chosen,
+			   struct file_refusal *ret_refusal)
 {
 	struct reading *r = xcheck(calloc(1, sizeof(*r)));
 	char *text = read_unchanged(path);
 	json_t *answer = NULL;
 
 	r->name = name;
+	r->chosen = chosen;
 	r->refusal = ret_refusal;
 	r->rows = xcheck(json_array());
 	r->mistakes = xcheck(json_array());
 	r->notes = xcheck(json_array());
 	if (text != NULL || convert(r, path, &text))
-		answer = xcheck(json_pack("{s:s*, s:O, s:O}", "catalog", text, "mistakes",
-					  r->mistakes, "notes", r->notes));
+		answer = xcheck(json_pack("{s:s*, s:O, s:O, s:O*}", "catalog", text, "mistakes",
+					  r->mistakes, "notes", r->notes, "columns", r->listed));
+	json_decref(r->listed);
 	json_decref(r->rows);
 	json_decref(r->mistakes);
 	json_decref(r->notes);

@@ -134,9 +134,10 @@ static json_t *convert_expenses(struct conversion *c)
 
 static json_t *convert_catalog(struct conversion *c)
 {
-	return read_file(c) ?
-		       catalog_sheet_read(unpack_upload, T("The file", "文件"), &c->refusal) :
-		       NULL;
+	return read_file(c) ? catalog_sheet_read(unpack_upload, T("The file", "文件"),
+						 json_object_get(c->request.root, "columns"),
+						 &c->refusal) :
+			      NULL;
 }
 
 static json_t *vouchers_json(const struct voucher_map *map, int64_t first, const json_t *lines)
