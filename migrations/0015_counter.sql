@@ -62,7 +62,19 @@ CREATE TABLE trib.article (
 	PRIMARY KEY (sku, store)
 );
 
--- The only row has the version of those rules.
+-- What HQ keeps of an article outside the rules, because hosts keep their down logs for ever. The article may be one that
+-- waits for approval, or that has left the catalog.
+CREATE TABLE trib.article_detail (
+	sku text PRIMARY KEY,
+	description text,
+	picture text,                  -- a hash of the two JPEGs; null: it has none
+	small bytea,
+	large bytea,
+	CHECK (num_nulls(picture, small, large) IN (0, 3))
+);
+CREATE INDEX ON trib.article_detail (picture);
+
+-- The only row has the version of the rules whose catalog trib.article has.
 CREATE TABLE trib.article_version (version bigint NOT NULL);
 INSERT INTO trib.article_version VALUES (0);
 

@@ -47,6 +47,7 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		('trib', 'lost', 'audit_log', '{action, action_end, action_mac}'),
 		('trib', 'lost', 'awards', '{award_cut}'),
 		('trib', 'lost', 'bills', '{merchant, bill, bill_line, bill_explanation}'),
+		('trib', 'lost', 'article_details', '{article_detail}'),
 		('trib', 'lost', 'day_explanations', '{day_list, day_explanation}'),
 		('trib', 'lost', 'enrolment_codes', '{enroll_code}'),
 		('trib', 'lost', 'exceptions', '{exception, evidence}'),

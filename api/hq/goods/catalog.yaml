@@ -1,4 +1,4 @@
-# Reading a catalog from a spreadsheet.
+# Reading a catalog from a spreadsheet, and the articles' pictures and descriptions.
 paths:
   /v1/catalog-files:
     post:
@@ -27,11 +27,127 @@ paths:
                   description: The file, which may be packed with gzip or ZIP.
                   maxLength: 25000000
                 language: {type: string, enum: [zh, en], description: 'Of the mistakes and notes. Without it, English.'}
+                columns:
+                  type: array
+                  description: What the user has chosen for some headings.
+                  maxItems: 256
+                  items: {$ref: '#/components/schemas/CatalogColumn'}
               additionalProperties: false
       responses:
         '200':
           description: The answer.
           content: {application/json: {schema: {$ref: '#/components/schemas/CatalogFile'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/article-details:
+    post:
+      operationId: setArticleDetails
+      tags: [Rules]
+      summary: Change an article's description or picture
+      description: >-
+        These are no part of the rules, so they need no approval, and the article need not exist yet. An absent field
+        stays.
+      x-title: [修改商品图片或简介, Change an article’s picture or description]
+      x-rights: [rules, propose]
+      x-handler: call_set_article_details
+      parameters: [{$ref: '#/components/parameters/key'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [sku]
+              properties:
+                sku: {type: string, minLength: 1, maxLength: 64}
+                description: {type: string, maxLength: 300, description: Plain text. An empty one removes it.}
+                small:
+                  type: string
+                  maxLength: 20480
+                  description: A JPEG of at most 240 pixels each way and 15 KiB, in base64. Empty removes the picture.
+                large:
+                  type: string
+                  maxLength: 109228
+                  description: The same picture with at most 750 pixels and 80 KiB. It goes with `small`.
+              additionalProperties: false
+      responses:
+        '200':
+          description: Done.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ArticleDetails'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/article-lookups:
+    post:
+      operationId: lookUpArticles
+      tags: [Rules]
+      summary: The descriptions and the pictures' hashes of some articles
+      x-title: [查看商品图片和简介, Look up articles’ pictures and descriptions]
+      x-rights: []
+      x-flags: [regional, reads]
+      x-counter: any
+      x-statement: look_up_articles
+      x-connection: quick_reader
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [skus]
+              properties:
+                skus: {type: array, minItems: 1, maxItems: 40, items: {type: string, minLength: 1, maxLength: 64}}
+              additionalProperties: false
+      responses:
+        '200':
+          description: Those that have either.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties: {items: {type: array, items: {$ref: '#/components/schemas/ArticleDetails'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/article-pictures/{hash}:
+    get:
+      operationId: getArticlePicture
+      tags: [Rules]
+      summary: An article's picture
+      x-rights: []
+      x-flags: [regional]
+      x-counter: any
+      x-statement: article_picture
+      x-connection: quick_reader
+      parameters:
+        - {name: hash, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9_.-]+$', maxLength: 64}}
+        - name: size
+          in: query
+          description: A counter's answers are too short for most large ones.
+          schema: {type: string, enum: [small, large], default: small}
+      responses:
+        '200':
+          description: The answer.
+          content:
+            application/json:
+              schema: {type: object, required: [jpeg], properties: {jpeg: {type: string, description: In base64.}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/free-sku:
+    get:
+      operationId: getFreeSku
+      tags: [Rules]
+      summary: A number for a new article
+      description: It is above those that any article, proposal or picture has had. HQ does not reserve it.
+      x-rights: [rules]
+      x-statement: free_sku
+      responses:
+        '200':
+          description: The answer.
+          content: {application/json: {schema: {type: object, required: [sku], properties: {sku: {type: string}}}}}
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
@@ -47,3 +163,23 @@ components:
           items: {type: string}
           description: The first 1,000, and a sentence that counts the rest.
         notes: {type: array, items: {type: string}, description: Such as the columns that are ignored.}
+        columns:
+          type: array
+          description: "Of the row with the headings, or of the likeliest one. Absent if the file has the stores' format."
+          items: {$ref: '#/components/schemas/CatalogColumn'}
+
+    CatalogColumn:
+      type: object
+      required: [heading]
+      properties:
+        heading: {type: string, maxLength: 256}
+        key: {type: string, maxLength: 64, description: 'What it means, such as `price_yuan`. Absent: it is ignored.'}
+      additionalProperties: false
+
+    ArticleDetails:
+      type: object
+      required: [sku]
+      properties:
+        sku: {type: string}
+        description: {type: string}
+        picture: {type: string, description: 'Its hash, which changes with it.'}

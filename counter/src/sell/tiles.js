@@ -1,8 +1,9 @@
 // The articles as tiles, by category or by the text in the search field.
 import { articleName, articlesNamed, catalog, nameOf } from '../catalog.js'
 import { warn } from '../parts/notice.js'
-import { computed, html, money, ref, t, watch } from '../shared.js'
+import { computed, html, money, onUnmounted, ref, t, watch } from '../shared.js'
 import { OptionBar } from './options.js'
+import { keepFetching, tileDetails } from './pictures.js'
 import { draft } from './sale.js'
 
 /* A large catalog is drawn so many tiles at a time. */
@@ -18,9 +19,12 @@ const Tile = {
   setup: props => () => {
     const { article, pieces } = props
     const colour = Math.max(0, catalog.value.categories.indexOf(article.category)) % COLOURS
-    const kinds = ['tile', `colour-${colour}`, { chosen: pieces > 0 }]
-    return html`<button type="button" class=${kinds} onClick=${() => props.add(article).catch(warn)}>
+    const { url, description } = tileDetails.value.get(article.sku) ?? {}
+    const kinds = ['tile', `colour-${colour}`, { chosen: pieces > 0, pictured: url }]
+    return html`<button type="button" class=${kinds} title=${description} onClick=${() => props.add(article).catch(warn)}>
       <span class="name">${articleName(article)}</span>
+      ${description && html`<span class="description">${description}</span>`}
+      ${url && html`<img src=${url} alt="" />`}
       ${article.price === undefined && html`<small>${t('输入金额', 'Open price')}</small>`}
       ${article.price !== undefined && html`<b>${unitPrice(article.price, article)}</b>`}
       ${pieces > 0 && html`<span class="badge">${pieces}</span>`}
@@ -39,7 +43,9 @@ export const Tiles = {
       if (props.text) return articlesNamed(props.text)
       return category.value ? soldAlone.filter(article => article.category === category.value) : soldAlone
     })
+    const shownSkus = () => articles.value.slice(0, shown.value).map(article => article.sku)
     watch(articles, () => (shown.value = PAGE))
+    onUnmounted(keepFetching(() => (draft().lines.length > 0 || props.text ? [] : shownSkus())))
 
     const chip =
       id => html`<button type="button" aria-pressed=${category.value === id} onClick=${() => (chosen.value = id)}>
