@@ -9,7 +9,9 @@ export function decode(bytes) {
   }
 }
 
-export const cellsOf = line =>
-  [...(',' + line).matchAll(/,(?:[ \t]*"((?:[^"]|"")*)"[^,]*|([^,]*))/g)].map(
+export function cellsOf(line) {
+  if (!line.includes('"')) return line.split(',')
+  return [...(',' + line).matchAll(/,(?:[ \t]*"((?:[^"]|"")*)"[^,]*|([^,]*))/g)].map(
     ([, quoted, plain]) => plain ?? quoted.replaceAll('""', '"'),
   )
+}

@@ -40,6 +40,7 @@ import { Transactions } from './reports/transactions/list.js'
 import { Alerts } from './operation/alerts.js'
 import { Approvals } from './access/approvals.js'
 import { Articles } from './goods/articles.js'
+import { OptionsScreen, optionsTitle } from './goods/options.js'
 import { AuditLog } from './access/audit-log.js'
 import { Cards } from './members/cards.js'
 import { Days } from './finance/days.js'
@@ -135,7 +136,10 @@ const MENU = [
   {
     icon: 'articles',
     title: () => t('商品', 'Articles'),
-    pages: [{ path: '/articles', rights: ['rules'], screen: Articles }],
+    pages: [
+      { path: '/articles', rights: ['rules'], title: () => t('全部商品', 'All articles'), screen: Articles },
+      { path: '/options', rights: ['rules'], title: optionsTitle, screen: OptionsScreen },
+    ],
   },
   {
     icon: 'crm',

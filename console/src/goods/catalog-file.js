@@ -20,6 +20,8 @@ export const columns = () => ({
   cost_yuan: t('成本（元）', 'Cost (yuan)'),
   stores: t('仅限门店', 'Only in stores'),
   option_for: t('做法适用类别', 'Option for'),
+  option_group: t('做法组', 'Option group'),
+  options: t('专用做法编码', 'Own options'),
   service: t('是否服务项目', 'Is a service'),
   stocked: t('管理库存', 'Stocked'),
   min_stock: t('最低库存', 'Minimum stock'),
@@ -146,43 +148,6 @@ export function settled(text, today) {
     return lineOf(table.headings.map(key => cells[key] ?? row(key)))
   })
   return textOf({ ...table, lines })
-}
-
-/* A Map from a row's SKU and stores to `{name, cells}`, as HQ's changes have them. HQ drops only these blanks. */
-function rowsByName(text = NEW_CATALOG) {
-  const { lines, headings } = tableOf(text)
-  const rows = lines.slice(1).map(line => {
-    const all = cellsOf(line).map((cell, i) => [headings[i], cell.replace(/^[ \t]+|[ \t]+$/g, '')])
-    const { sku, stores, ...cells } = Object.fromEntries(all.filter(([, cell]) => cell))
-    return [`${sku}\n${stores ?? ''}`, { name: { sku, stores }, cells }]
-  })
-  return new Map(rows.filter(([, row]) => row.name.sku))
-}
-
-const cellChanges = (name, before, after) =>
-  Object.keys({ ...before, ...after })
-    .filter(column => before[column] !== after[column])
-    .map(column => ({ ...name, column, old: before[column] ?? '', new: after[column] ?? '' }))
-
-/* The changes for `POST /v1/rule-changes` that make one catalog of another. Either may be undefined. A row keeps its
- * place if it was behind all rows that have kept theirs. New rows at the end need no place. */
-export function rowChanges(textBefore, text) {
-  if (text === textBefore) return []
-  const [before, after] = [textBefore, text].map(rowsByName)
-  const positions = new Map([...before.keys()].map((key, i) => [key, i]))
-  const last = [...after.keys()].findLastIndex(key => before.has(key))
-  const removed = [...before].filter(([key]) => !after.has(key))
-  let reached = -1
-  let previous = null
-  const others = [...after].flatMap(([key, { name, cells }], i) => {
-    const place = { after: previous }
-    const isMoved = positions.get(key) < reached
-    previous = name
-    if (!before.has(key)) return [{ ...name, old: null, new: cells, ...(i < last && place) }]
-    reached = Math.max(reached, positions.get(key))
-    return [...cellChanges(name, before.get(key).cells, cells), ...(isMoved ? [{ ...name, ...place }] : [])]
-  })
-  return [...removed.map(([, { name, cells }]) => ({ ...name, old: cells, new: null })), ...others]
 }
 
 /* The text as the pieces that the server joins: new lines, and ranges of the bytes of `base`, which it has. */

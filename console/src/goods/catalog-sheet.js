@@ -7,11 +7,15 @@ import { errorInWords } from '../parts/reasons.js'
 import { saveTextsXlsx } from '../parts/save.js'
 import { columnTitles, columns, rowOf, tableOf, textOf } from './catalog-file.js'
 
-/* Returns `{name, catalog, mistakes, notes}`. The catalog gets the line ends of `base`, so that its unchanged lines
- * need not be sent again. */
-export async function convertCatalog(file, base = '') {
+/* Returns `{name, catalog, mistakes, notes, columns}`. `chosen` has the keys of some headings; an empty one ignores
+ * the column. The catalog gets the line ends of `base`, so that its unchanged lines need not be sent again. */
+export async function convertCatalog(file, base = '', chosen = {}) {
   try {
-    const answer = await post('/catalog-files', { file: await encodeUpload(file, '/rules'), language: language.value })
+    const answer = await post('/catalog-files', {
+      file: await encodeUpload(file, '/rules'),
+      language: language.value,
+      columns: Object.entries(chosen).map(([heading, key]) => ({ heading, key: key || undefined })),
+    })
     const catalog = answer.catalog && textOf({ ...tableOf(answer.catalog), end: tableOf(base).end })
     return { ...answer, name: file.name, catalog }
   } catch (error) {
@@ -20,11 +24,11 @@ export async function convertCatalog(file, base = '') {
   }
 }
 
-export function Imported({ of: { name, mistakes, notes } }) {
+export function Imported({ of: { name, mistakes, notes }, effect }) {
   const isRefused = mistakes.length > 0
   const summary = isRefused
     ? t(`未导入 ${name}。请改正后重新导入：`, `${name} was not imported. Correct it, and import it again:`)
-    : t(`已用 ${name} 替换商品目录，提交后生效。`, `${name} replaces the catalog once you submit.`)
+    : t(`已读取 ${name}。`, `${name} was read. `) + effect
   return html`<div class=${['note imported', { danger: isRefused }]} role="status" tabindex="0">
     <b>${summary}</b>
     <ul>

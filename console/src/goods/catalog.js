@@ -18,6 +18,7 @@ import {
   withCells,
 } from './catalog-file.js'
 import { saveCatalog } from './catalog-sheet.js'
+import { categoryCells } from './rows.js'
 import { Settings } from '../offers/counter-settings.js'
 import { addRule, removeRule } from '../offers/draft.js'
 import { Remove } from '../offers/fields.js'
@@ -42,13 +43,6 @@ export function setCatalog({ file, lists, source }, text) {
   if (memberRules(file).length === 0 && hasMemberPrices(text) && !hasMemberPrices(lists[name] ?? source.lists[name]))
     addRule(file, prices, { name: '会员价', name_en: 'Member price', list: name })
   lists[name] = text
-}
-
-/* The cells of a row in the category that the user has typed: one that has this name, or else a new one. */
-function categoryCells(categories, typed) {
-  const [id, names] = [...categories].find(([other]) => categoryName(categories, other) === typed) ?? [typed]
-  const known = names ?? categories.get(id)
-  return { category: id, category_name: known?.isNamed ? known.name : '', category_name_en: known?.nameEn ?? '' }
 }
 
 /* A number after all numeric SKUs of up to eight digits. Longer ones are probably barcodes. */
@@ -132,24 +126,6 @@ const Table = ({ table, categories, shown, edit, remove }) => html`<div class="t
   </table>
 </div>`
 
-/* A new name keeps the category's code, so its rules and its past sales stay with it. */
-function Categories({ categories, rename }) {
-  const input = (id, names, key, title) => html`<input
-    aria-label=${`${title}, ${names.name}`}
-    placeholder=${title}
-    value=${names[key]}
-    onChange=${({ target }) => rename(id, { ...names, [key]: target.value.trim() })}
-  />`
-  return html`<details class="categories">
-    <summary>${t('修改类别名称', 'Rename categories')}</summary>
-    ${[...categories].map(
-      ([id, names]) => html`<p key=${id} class="clauses">
-        ${input(id, names, 'name', t('名称', 'Name'))} ${input(id, names, 'nameEn', t('英文名称', 'English name'))}
-      </p>`,
-    )}
-  </details>`
-}
-
 const button = (words, onClick, disabled = false) =>
   html`<${ElButton} disabled=${disabled} onClick=${onClick}>${{ default: () => words }}<//>`
 
@@ -182,13 +158,6 @@ export const Catalog = {
     function edit(index, cells) {
       edited.value = new Set([...edited.value, index])
       setCatalog(props.draft, withCells(table.value, [index], cells))
-    }
-
-    function rename(id, { name, nameEn }) {
-      const indexes = [...table.value.lines.keys()].filter(
-        i => i > 0 && rowOf(table.value, i)('category').trim() === id,
-      )
-      setCatalog(props.draft, withCells(table.value, indexes, { category_name: name, category_name_en: nameEn }))
     }
 
     function add() {
@@ -243,14 +212,12 @@ export const Catalog = {
         </p>
         <p class="hint">
           ${t(
-            '单位填 kg 或“斤”即按重量销售。售价留空则由收银员输入金额。填了门店的行，在这些门店取代同一编码的通用行。' +
-              '也可以导入 Excel 表格或其他收银系统导出的商品资料。',
+            '单位填 kg 或“斤”即按重量销售。售价留空则由收银员输入金额。填了门店的行，在这些门店取代同一编码的通用行。',
             'The unit kg sells by weight. ' +
               'Without a price, the cashier enters the amount. In the stores that it names, a row replaces the ' +
-              'general row of its SKU. You can also import a spreadsheet, or the export of another till.',
+              'general row of its SKU.',
           )}
         </p>
-        ${categories.value.size > 0 && html`<${Categories} categories=${categories.value} rename=${rename} />`}
         <${Settings} file=${file} />
       </div>`
     }

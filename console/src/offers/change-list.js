@@ -3,7 +3,8 @@
 import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { post } from '../api.js'
-import { catalogOf, rowChanges } from '../goods/catalog-file.js'
+import { catalogOf } from '../goods/catalog-file.js'
+import { readRows, rowChanges } from '../goods/rows.js'
 import { mistake, openForm } from '../parts/form.js'
 import { notify } from '../parts/notify.js'
 import { proposalStatus } from '../parts/proposal.js'
@@ -30,9 +31,10 @@ function settingsOf(file, lists) {
 /* Both are `{file, lists}`. No form reorders rules, so this ignores their order. */
 export function changesBetween(before, after) {
   const lists = sections().filter(section => !section.isSingle)
+  const texts = [before, after].map(catalogOf)
   const byId = ({ file }, section) => new Map(rulesOf(file, section).map(rule => [idOf(section, rule), rule]))
   return [
-    ...rowChanges(catalogOf(before), catalogOf(after)),
+    ...(texts[0] === texts[1] ? [] : rowChanges(...texts.map(text => readRows(text)))),
     ...lists.flatMap(one => differences(byId(before, one), byId(after, one), id => ({ section: one.key, id }))),
     ...differences(settingsOf(before.file, lists), settingsOf(after.file, lists), setting => ({ setting })),
   ]
@@ -81,6 +83,7 @@ export const whenRulesApply = () =>
 /* Has HQ try the changes, and opens the dialog that lists and proposes them. It throws HQ's refusal of the try. `source`
  * has the names of what they refer to, and done() follows their proposal. */
 export async function askToChange({ changes, source, reason: usualReason, done }) {
+  if (changes.length === 0) return notify(t('还没有任何修改。', 'Nothing has changed yet.'))
   const body = await bodyOf(changes)
   const preview = await send({ ...body, reason: 'preview', dry_run: true }, source)
   const finish = answer => {

@@ -19,19 +19,38 @@ function sourceOf({ rule_changes: changes = [], names }) {
   return { file, lists: {}, names }
 }
 
+/* An article's options may be rows of the same list. */
+function withAdded({ rule_changes: changes }, source) {
+  const rows = changes.filter(change => change.sku && !change.stores && change.old === null && isObject(change.new))
+  return { ...source, added: new Map(rows.map(change => [change.sku, change.new.name])) }
+}
+
+const articleName = (sku, source) => source.added?.get(sku) ?? articlesOf(source).nameOf(sku)
+
 function cellInWords(column, cell, source) {
   const fen = column.endsWith('_yuan') ? scaled(cell, 2) : null
   if (fen !== null) return money(fen).replace(/\.00$/, '')
   if (column in FLAGS) return isYes(column, cell) ? t('是', 'yes') : t('否', 'no')
   if (!cell) return t('（空）', '(empty)')
   if (column === 'category') return categoriesOf(source).nameOf(cell)
+  if (column === 'options')
+    return cell === '-' ? t('无', 'none') : listed(categoriesIn(cell).map(sku => articleName(sku, source)))
   return column === 'option_for' ? listed(categoriesIn(cell).map(categoriesOf(source).nameOf)) : cell
+}
+
+function titleOf(column) {
+  const titles = {
+    ...columnTitles(),
+    options: t('做法', 'Options'),
+    category_name: t('分类名称', 'Name of the category'),
+  }
+  return (titles[column] ?? column).replace(/（元）| \(yuan\)/, '')
 }
 
 const rowInWords = (row, source) =>
   Object.entries(columnTitles())
     .filter(([column]) => row[column] && column !== 'name' && !(column === 'category' && row.category_name))
-    .map(([column, title]) => `${title.replace(/（元）| \(yuan\)/, '')} ${cellInWords(column, row[column], source)}`)
+    .map(([column]) => `${titleOf(column)} ${cellInWords(column, row[column], source)}`)
     .join(' · ')
 
 const aside = text => (text ? t(`（${text}）`, ` (${text})`) : '')
@@ -48,8 +67,7 @@ function articleTerms({ sku, stores, column, old, new: value }, source) {
   const where = stores && listed(storesIn(stores).map(storeName))
   const label = (row ? rowName(sku, row, source) : articlesOf(source).nameOf(sku)) + aside(where)
   if (!column) return { label, words: cells => rowInWords(cells, source) }
-  const title =
-    column === 'price_yuan' ? '' : ' · ' + (columnTitles()[column] ?? column).replace(/（元）| \(yuan\)/, '')
+  const title = column === 'price_yuan' ? '' : ' · ' + titleOf(column)
   return { label: label + title, words: cell => cellInWords(column, cell ?? '', source), isValue: true }
 }
 
@@ -103,7 +121,7 @@ export const proposalConflictInWords = p => conflictInWords(p.outcome.conflict, 
 export function summaryOf(p) {
   const n = p.change_count ?? p.rule_changes.length
   const more = n > 1 ? t(` 等 ${count(n)} 项修改`, `, and ${count(n - 1)} more`) : ''
-  return changeInWords(p.rule_changes[0], sourceOf(p)) + more
+  return changeInWords(p.rule_changes[0], withAdded(p, sourceOf(p))) + more
 }
 
 function keptInWords(kept, source) {
@@ -115,6 +133,7 @@ const Warning = ({ text }) => html`<p class="proposal-warning"><i aria-hidden="t
 
 /* The changes of a proposal or of a preview. With `isSummarized`, a single change is left out. */
 export function ChangeFacts({ of: p, source = sourceOf(p), isSummarized, hasWarnings }) {
+  const named = withAdded(p, source)
   const more = (p.change_count ?? 0) - p.rule_changes.length
   const warnings = [
     ...(p.state === undefined || p.state === 'waiting' ? (p.kept ?? []) : []).map(kept => keptInWords(kept, source)),
@@ -123,7 +142,7 @@ export function ChangeFacts({ of: p, source = sourceOf(p), isSummarized, hasWarn
   return [
     (!isSummarized || p.rule_changes.length > 1) &&
       html`<ul class="change-list" tabindex=${p.rule_changes.length > 5 ? 0 : null}>
-        ${p.rule_changes.map(change => html`<li>${changeInWords(change, source)}</li>`)}
+        ${p.rule_changes.map(change => html`<li>${changeInWords(change, named)}</li>`)}
         ${more > 0 && html`<li>${t(`另有 ${count(more)} 项修改`, `More changes: ${count(more)}`)}</li>`}
       </ul>`,
     ...warnings.map(text => html`<${Warning} text=${text} />`),

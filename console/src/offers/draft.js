@@ -10,7 +10,13 @@ const BODY_MAX_BYTES = 2 ** 20 - 4096 // the server's limit, minus space for a r
 const FIRST_TEXT = '{"name": "base", "account_types": [{"name": "default"}]}'
 
 /* What HQ applies the changes of a chain without rules to. */
-export const NO_RULES = { text: FIRST_TEXT, file: JSON.parse(FIRST_TEXT), lists: {}, stored: {}, from: {} }
+export const NO_RULES = Object.freeze({
+  text: FIRST_TEXT,
+  file: JSON.parse(FIRST_TEXT),
+  lists: {},
+  stored: {},
+  from: {},
+})
 
 /* It ends when its form closes, so nothing that a user has abandoned is submitted later. `lists` are new price lists,
  * and `before` is the source that it is compared with. */

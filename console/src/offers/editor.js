@@ -72,8 +72,7 @@ async function open({ target }) {
   for (const file of [...target.files].sort((a, b) => isSheet(a) - isSheet(b))) {
     const text = decode(await file.arrayBuffer())
     if (!draft.value) break
-    if (!draft.value.isFile) await importCatalog(file)
-    else if (!isSheet(file)) setText(fitted(text))
+    if (!isSheet(file)) setText(fitted(text))
     else if (isCatalogFile(file.name, text)) await importCatalog(file)
     else draft.value.lists[file.name] = text
   }
@@ -143,14 +142,14 @@ function close(path) {
   go(path)
 }
 
-const Head = ({ title, accept, text, leave, submit }) => html`<header class="page-head">
+const Head = ({ title, mayImport, text, leave, submit }) => html`<header class="page-head">
   <h1>${title}</h1>
   <div class="page-actions">
     ${
-      accept &&
+      mayImport &&
       html`<label class="file">
         ${t('导入文件…', 'Import files…')}
-        <input type="file" multiple accept=${accept} onChange=${open} />
+        <input type="file" multiple accept=".json,.csv,.xlsx,.xls" onChange=${open} />
       </label>`
     }
     ${
@@ -220,8 +219,6 @@ function HistoryLink({ section, rule }) {
   </button>`
 }
 
-const SHEETS = '.csv,.xlsx,.xls'
-
 /* With `section`, a key of the file, it shows only the `rule` with that id. With `isCatalog`, it shows the articles. */
 export const Editor = {
   props: ['section', 'rule', 'isCatalog'],
@@ -257,7 +254,6 @@ export const Editor = {
     function submit(reason) {
       if (mine.isFile) return askToPropose(check.answer, reason)
       const changes = changesBetween(mine.before, edited.value)
-      if (changes.length === 0) return notify(t('还没有任何修改。', 'Nothing has changed yet.'))
       askToChange({ changes, source: edited.value, reason, done: () => close(listPath) }).catch(notifyError)
     }
 
@@ -304,13 +300,13 @@ export const Editor = {
       const findings = html`<${Findings} of=${check} file=${isText ? null : parsed.value} />`
       return html`<section class="page editor">
         <${Head}
-          title=${props.isCatalog ? t('编辑商品', 'Edit articles') : t('编辑优惠', 'Edit offers')}
-          accept=${(isWhole && '.json,' + SHEETS) || (props.isCatalog && SHEETS)}
+          title=${props.isCatalog ? t('批量编辑商品', 'Edit articles as a table') : t('编辑优惠', 'Edit offers')}
+          mayImport=${isWhole}
           text=${isWhole && text}
           leave=${leave}
           submit=${isSound && (() => submit(reason))}
         />
-        ${mine.imported && html`<${Imported} of=${mine.imported} />`}
+        ${mine.imported && html`<${Imported} of=${mine.imported} effect=${t('提交后替换商品目录。', 'It replaces the catalog once you submit.')} />`}
         <div class="stack findings" aria-live="polite" aria-busy=${isBusy}>
           ${isTooLarge(rules()) ? html`<${TooLarge} />` : findings}
           ${unused.map(name => html`<${UnusedList} key=${name} name=${name} remove=${() => delete lists[name]} />`)}

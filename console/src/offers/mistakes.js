@@ -27,6 +27,7 @@ const keyWords = () => ({
 
 const counterFields = () => ({
   free_off: { label: freeOffTitle(), kind: 'money' },
+  catalog: { label: t('商品', 'Articles') },
   scale_codes: { label: t('秤码格式', 'Scale labels') },
   footer: { label: t('小票结束语', 'Receipt footer') },
 })

@@ -34,12 +34,18 @@ export function write(file) {
     .join(',\n')}\n}\n`
 }
 
+/* Uint8Array.from() takes ten times as long for a large catalog. */
+function bytesOf(base64) {
+  const letters = atob(base64)
+  const bytes = new Uint8Array(letters.length)
+  for (let i = 0; i < letters.length; i++) bytes[i] = letters.charCodeAt(i)
+  return bytes
+}
+
 async function read(path, from, options) {
   const { source } = await get(path, options)
   if (!source) throw LOST
-  const [text, ...pieces] = new TextDecoder()
-    .decode(Uint8Array.from(atob(source), letter => letter.charCodeAt(0)))
-    .split('\0')
+  const [text, ...pieces] = new TextDecoder().decode(bytesOf(source)).split('\0')
   const stored = Object.fromEntries(pieces.flatMap((name, i) => (i % 2 === 0 ? [[name, pieces[i + 1]]] : [])))
   const file = parse(text) ?? {}
   const [lists, catalog] = [{ ...stored }, catalogName(file)]
