@@ -226,7 +226,7 @@ struct cart_line {
 	int64_t qty;
 	int64_t amount; /* shelf price of the whole line */
 	int64_t min_price; /* of one piece */
-	bool is_option; /* of the line before it, such as a topping */
+	bool is_option; /* such as a size or a topping */
 };
 
 /* All that a price depends on. io fills it; texts may be NULL where nothing is known. */

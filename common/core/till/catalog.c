@@ -222,8 +222,9 @@ static enum code mark_line(const struct till_context *t, struct sale_line *l,
 		*drink = l;
 		return CODE_OK;
 	}
-	l->is_option = l->for_sku == NULL;
-	if (!l->is_option)
+	l->is_separate_option = l->for_sku != NULL;
+	l->is_option = !l->is_separate_option;
+	if (l->is_separate_option)
 		*drink = NULL;
 	its_sku = *drink != NULL ? (*drink)->sku : l->for_sku;
 	facts->article.sku = l->sku;

@@ -10,8 +10,8 @@
  *        line records the catalog's amount too. Only a weighed article is sold in parts of its unit.
  *   CT20 On every lane, an option's line follows a line of an article that it is for, or another option of that
  *        line. That line has at most one option of each group, and only one portion of it. A refund of that line
- *        returns its options in proportion. An option that names its drink instead, as after a package's use, is an
- *        ordinary line.
+ *        returns its options in proportion. An option that names its drink instead, as after a package's use, is
+ *        refunded by itself. Offers by quantity skip both kinds.
  *   CG5  From a row's `next_day` on, by the store's calendar, its `next_price` is its price. So a store that is
  *        offline changes the price on that day too.
  */

@@ -107,6 +107,8 @@ static int copy_inputs(const Trib__V1__Sale *from, struct arena *a, Trib__V1__Sa
 						 .qty_milli = l->qty_milli,
 						 .amount = l->amount,
 						 .min_price = l->min_price,
+						 .is_option = l->is_option,
+						 .is_separate_option = l->is_separate_option,
 						 .included = l->included };
 		ret->lines[i] = &lines[i];
 	}

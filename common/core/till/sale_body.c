@@ -69,6 +69,7 @@ static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__
 		l->has_unit_grams = from->unit_grams != 0;
 		l->unit_grams = from->unit_grams;
 		l->has_is_option = l->is_option = from->is_option;
+		l->has_is_separate_option = l->is_separate_option = from->is_separate_option;
 		l->has_is_labelled = l->is_labelled = from->label != NULL;
 		l->staff = (char *)(uintptr_t)from->credit.staff;
 		l->second_staff = (char *)(uintptr_t)from->credit.second_staff;

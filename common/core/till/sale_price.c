@@ -35,7 +35,8 @@ static struct cart_line paid_part_of(const Trib__V1__SaleLine *l)
 
 	if (l->included != NULL && qty == 0)
 		return (struct cart_line){ .sku = "", .qty = 1 };
-	return (struct cart_line){ l->sku, l->category, qty, l->amount, l->min_price, l->is_option };
+	return (struct cart_line){ l->sku,    l->category,  qty,
+				   l->amount, l->min_price, l->is_option || l->is_separate_option };
 }
 
 static void sheet_init(struct sheet *s, const struct till_context *t, const Trib__V1__Sale *b,

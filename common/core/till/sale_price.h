@@ -3,9 +3,9 @@
  * The store calls it when it sells. HQ calls it again with the same inputs, to verify the entry
  * (reprice.h).
  *
- *   inputs   list_amount, each line's article, quantity, amount, min_price and included pieces,
- *            coupons, the tenders' types, tier, paid_tiers, account_type, is_birthday, is_first_purchase,
- *            is_amount_priced, exhausted, manual_off, rounding
+ *   inputs   list_amount, each line's article, quantity, amount, min_price and included pieces, and whether
+ *            it is an option; coupons, the tenders' types, tier, paid_tiers, account_type, is_birthday,
+ *            is_first_purchase, is_amount_priced, exhausted, manual_off, rounding
  *   outputs  each line's selling price, net, points and rate; discounts, points_used,
  *            paid_by_points, points_rate, payable, points_earned
  */

@@ -91,8 +91,8 @@ struct sale_line {
 	struct staff_credit credit; /* without an employee: the sale's */
 	const char *label; /* a scale's, in place of the SKU, the quantity and the amount; or NULL */
 	const char *for_sku; /* of an option whose drink is in another order; or NULL */
-	uint32_t unit_grams; /* as in the entry; catalog_fill_sale() sets these two */
-	bool is_option;
+	uint32_t unit_grams; /* as in the entry; catalog_fill_sale() sets these three */
+	bool is_option, is_separate_option;
 };
 
 struct top_up_command {

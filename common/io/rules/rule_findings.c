@@ -141,6 +141,26 @@ static bool has_a_day(const struct rule_def *def)
 	return false;
 }
 
+/* Whether the rule names categories, of which the catalog has options and nothing else. */
+static bool has_only_options(const struct search *s, const struct rule_def *def)
+{
+	const struct catalog *c = s->file->catalog;
+	bool is_found = false;
+
+	for (size_t i = 0; c != NULL && i < c->n; i++) {
+		const struct article *a = &c->rows[i];
+
+		if (a->category == NULL ||
+		    !is_part(&a->category, 1, names_of(s, def, NAMES_CATEGORIES),
+			     def->names[NAMES_CATEGORIES].n))
+			continue;
+		if (a->option_for == NULL)
+			return false;
+		is_found = true;
+	}
+	return is_found;
+}
+
 static void check_lines(const struct search *s, const struct rule_def *def)
 {
 	const struct rule_list *in = &def->names[NAMES_CATEGORIES];
@@ -150,6 +170,10 @@ static void check_lines(const struct search *s, const struct rule_def *def)
 				 names_of(s, def, NAMES_CATEGORIES_EXCEPT), except->n))
 		report(s, def, "categories_except", true,
 		       "has all categories of the rule, so it covers nothing");
+	if ((def->buy > 0 || def->min_qty > 0) && def->names[NAMES_SKU].n == 0 && in->n > 0 &&
+	    has_only_options(s, def))
+		report(s, def, "categories", true,
+		       "has only options, which an offer by quantity skips; choose them as articles");
 	if (!has_a_day(def))
 		report(s, def, "when", true, "has no day between starts_at and ends_at");
 	if (def->type == RULE_LIST && def->n_listed == 0)

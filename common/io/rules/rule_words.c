@@ -192,6 +192,8 @@ static const struct {
 	{ "an earlier change sets this already", "前面已有对同一项的修改" },
 	{ "a list changes at most as many rules as a file can have",
 	  "一次修改的规则数不能超过规则文件的上限" },
+	{ "has only options, which an offer by quantity skips; choose them as articles",
+	  "这些类别只有做法或加料，按件数的优惠不计它们；请改为指定商品" },
 	{ "an option cannot have options", "做法本身不能再带做法" },
 	{ "no option has the SKU '*'", "没有编码为“$1”的做法或加料" },
 	{ "members pay * for '*', less than half of its price, *",

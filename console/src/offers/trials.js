@@ -102,7 +102,10 @@ const articlesIn = source => catalogIndex(catalogOf(source)).articles
 /* What the catalog says of one piece. */
 function termsOf(source, sku) {
   const row = articlesIn(source).get(sku)
-  return row && { category: row('category').trim(), pieces: 1, amount: scaled(row('price_yuan').trim(), 2) || 12000 }
+  if (!row) return { option: false }
+  const option = Boolean((row('option_for') + row('option_group')).trim())
+  const amount = scaled(row('price_yuan').trim(), 2) || (option ? 0 : 12000)
+  return { category: row('category').trim(), pieces: 1, amount, option }
 }
 
 function newLine(source, n) {

@@ -39,7 +39,8 @@ function change(line, fields) {
   })
 }
 
-/* An option that was scanned or searched goes onto the selected line. A second time is a double portion of a topping. */
+/* An option that was scanned or searched goes onto the selected line. A second time is a double portion of a
+ * topping. */
 export function addOption({ sku, name, name_en: nameEn = name }) {
   const line = selectedLine()
   if (!line || !optionsOf(line.sku).some(one => one.sku === sku))

@@ -23,7 +23,7 @@ static const struct {
 	[ARTICLE_LONE_OPTION] = { "sku", "做法或加料不能单独销售，须跟在适用的商品后面。",
 				  "An option is not sold alone. It must follow an article that it is for." },
 	[ARTICLE_SECOND_CHOICE] = { "sku", "同一组做法只能选一项，且不能加倍。请删除多余的一项。",
-				    "An article takes only one option of a group, and only once. Remove the other one." },
+				    "An article takes one option of a group, and only once. Remove the other one." },
 	[ARTICLE_LABEL_FORMAT] = { "label", "这不是本店的秤码。请总部核对秤码格式。",
 				   "This is no label of this store's scales. Ask HQ to check the label patterns." },
 	[ARTICLE_LABEL_CHECK_DIGIT] = { "label", "秤码的校验位不对。请重新扫码，或重新称重。",
