@@ -1,7 +1,7 @@
 // The tiles' pictures and descriptions. HQ has them, and the browser keeps them, so that tiles have them offline too.
 //
 // A store may make 120 calls of HQ in a minute, for all its lanes. So the page makes one every three seconds, and only
-// between sales.
+// between sales. The host refuses it if another lane has just had its turn.
 import { refusal, request } from '../api.js'
 import { employee, isOffline } from '../session.js'
 import { shallowRef } from '../shared.js'
@@ -13,8 +13,8 @@ const LOOKUP_MAX = 40 // SKUs in one call
 const KEPT_MAX = 500
 const STORE = 'tiles'
 
-/* `{sku, description?, picture?, url?, urlOf?, shownAt}` by SKU. `url` is a data URL of the picture with the hash `urlOf`.
- * The Map is replaced at each change. */
+/* `{sku, description?, picture?, url?, urlOf?, shownAt}` by SKU. `url` is a data URL of the picture with the hash
+ * `urlOf`. The Map is replaced at each change. */
 export const tileDetails = shallowRef(new Map())
 
 const lookedUpAt = new Map()
@@ -71,7 +71,7 @@ async function lookUp(skus) {
 
 async function fetchPicture(record) {
   const { jpeg } = await ask('GET', '/article-pictures/' + record.picture).catch(error => {
-    lookedUpAt.delete(record.sku) // HQ may have another picture now
+    if (error.code === 'not_found') lookedUpAt.delete(record.sku) // HQ may have another picture now
     throw error
   })
   await keep([{ ...record, url: 'data:image/jpeg;base64,' + jpeg, urlOf: record.picture }])
@@ -96,7 +96,7 @@ export function keepFetching(shownSkus) {
       if (employee.value && !isOffline() && !document.hidden) await step(shownSkus().slice(0, KEPT_MAX))
     } catch (error) {
       refusal(error)
-      pause = FAILED_PAUSE_MS
+      pause = error.code === 'rate_limited' ? PAUSE_MS * (1 + Math.random()) : FAILED_PAUSE_MS
     }
     if (!isStopped) timer = setTimeout(turn, pause)
   }

@@ -21,7 +21,12 @@ const Tile = {
     const colour = Math.max(0, catalog.value.categories.indexOf(article.category)) % COLOURS
     const { url, description } = tileDetails.value.get(article.sku) ?? {}
     const kinds = ['tile', `colour-${colour}`, { chosen: pieces > 0, pictured: url }]
-    return html`<button type="button" class=${kinds} title=${description} onClick=${() => props.add(article).catch(warn)}>
+    return html`<button
+      type="button"
+      class=${kinds}
+      title=${description}
+      onClick=${() => props.add(article).catch(warn)}
+    >
       <span class="name">${articleName(article)}</span>
       ${description && html`<span class="description">${description}</span>`}
       ${url && html`<img src=${url} alt="" />`}

@@ -27,12 +27,12 @@ MOVEMENTS, NOTES = "/v1/stock/movements", "/v1/notes"
 OPEN_MAX, PER_MINUTE = 4, 120
 
 
-def call_hq(device, method, path, body=None, key=None):
+def call_hq(device, method, path, body=None, key=None, cause="1"):
     """Returns (the status, the answer or the error)."""
     request = {"method": method, "path": path, "body": body, "key": key}
     status, _, answer = http(f"{device.host['url']}/v1/hq-calls", "POST", None,
                              {name: value for name, value in request.items() if value is not None},
-                             {"Trib-Console": "1", "Cookie": device.cookie}, 60)
+                             {"Trib-Console": cause, "Cookie": device.cookie}, 60)
     return status, answer.get("error", answer)
 
 
@@ -357,6 +357,19 @@ class Hostile(ExtraCallsCase):
             status = http(self.chain.hq()["url"] + MOVEMENTS, headers={"Trib-Counter-Ticket": "0" * 64})[0]
 
         self.assertEqual((status, thief.answer(want).status), (401, 200))
+
+    def test_an_idle_lane_yields_to_a_cashier_s_call(self):
+        held = []
+        self.addCleanup(self.relay.be_honest)
+        self.relay.on_want = lambda want: held.append(want) or []
+
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            cashier = pool.submit(refusal, self.other, "GET", NOTES)
+            wait_until(lambda: held)
+            idle = refusal(self.other, "GET", NOTES, None, None, "refresh")
+            self.relay.to_hq(want=held.pop())
+
+        self.assertEqual((idle, cashier.result()[0]), ((429, "rate_limited"), 200))
 
     def test_a_host_sends_no_fifth_call(self):
         held = []

@@ -3,9 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/console/console.h"
 #include "common/io/counter_call.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/clock.h"
 #include "store-agent/io/members/member_call.h"
 
 struct hq_call {
@@ -13,7 +15,10 @@ struct hq_call {
 	struct http_request *http;
 };
 
+#define POLL_PAUSE_MS 1000
+
 static unsigned n_open;
+static uint64_t next_poll_ms;
 
 /* HQ sends a status without a body if the call has not reached its gate, or if the answer is too long. */
 static void answer_without_body(struct store *s, struct http_request *http, int status)
@@ -41,13 +46,24 @@ static void on_answer(struct member_call *call, const Trib__V1__MemberAnswer *a)
 	free(c);
 }
 
+/* What idle lanes fetch, such as pictures, must leave most of the store's calls to its cashiers. */
+static bool take_turn(const struct call *call)
+{
+	if (console_is_active(call->http))
+		return n_open < COUNTER_CALLS_OPEN_MAX;
+	if (n_open > 0 || clock_monotonic_ms() < next_poll_ms)
+		return false;
+	next_poll_ms = clock_monotonic_ms() + POLL_PAUSE_MS;
+	return true;
+}
+
 static void send_call(struct call *call, Trib__V1__CounterCall *m)
 {
 	Trib__V1__MemberAsk ask = TRIB__V1__MEMBER_ASK__INIT;
 	struct hq_call *c;
 
-	/* HQ would refuse it too. But until then it would take the place of a search for a member. */
-	if (n_open >= COUNTER_CALLS_OPEN_MAX) {
+	/* HQ would refuse a fifth one too. But until then it would take the place of a search for a member. */
+	if (!take_turn(call)) {
 		answer_error(call->store, call->http, CODE_RATE_LIMITED, NULL, NULL);
 		return;
 	}
