@@ -595,8 +595,8 @@ static void add_notes(struct reading *r)
 		      T("sold by the piece, since only kg and 斤 are weighed",
 			"按件销售，单位为 kg 或斤才能称重"));
 	note_articles(r, "is_unit_assumed", "yes",
-		      T("weighed, but without a unit, so their prices are taken as for 1 kg",
-			"称重商品没有单位，售价按每公斤计"));
+		      T("weighed, but without a unit, so the prices of new ones are for 1 kg",
+			"称重商品没有单位，新商品的售价按每公斤计"));
 	if (count_filled(r->rows, "category") > 0)
 		note_articles(r, "category", "|",
 			      T("without a category; are cells merged?",
@@ -672,6 +672,19 @@ static char *read_unchanged(const char *path)
 	return text;
 }
 
+static json_t *list_assumed_units(const json_t *rows)
+{
+	json_t *skus = xcheck(json_array()), *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row)
+	{
+		if (*json_text(row, "is_unit_assumed") != '\0')
+			(void)json_array_append(skus, json_object_get(row, "sku"));
+	}
+	return skus;
+}
+
 json_t *catalog_sheet_read(const char *path, const char *name, const json_t *chosen,
 			   struct file_refusal *ret_refusal)
 {
@@ -686,8 +699,9 @@ json_t *catalog_sheet_read(const char *path, const char *name, const json_t *cho
 	r->mistakes = xcheck(json_array());
 	r->notes = xcheck(json_array());
 	if (text != NULL || convert(r, path, &text))
-		answer = xcheck(json_pack("{s:s*, s:O, s:O, s:O*}", "catalog", text, "mistakes",
-					  r->mistakes, "notes", r->notes, "columns", r->listed));
+		answer = xcheck(json_pack("{s:s*, s:O, s:O, s:O*, s:o}", "catalog", text,
+					  "mistakes", r->mistakes, "notes", r->notes, "columns",
+					  r->listed, "assumed_units", list_assumed_units(r->rows)));
 	json_decref(r->listed);
 	json_decref(r->rows);
 	json_decref(r->mistakes);

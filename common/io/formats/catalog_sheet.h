@@ -16,7 +16,8 @@
 
 /* Returns {"mistakes", "notes"}, which are lists of sentences in the user's language, and without mistakes also
  * "catalog", the stores' CSV. A file that has this format already is only converted to UTF-8. Any other also gets
- * "columns": a list of {"heading", "key"}, in which an ignored column lacks its key.
+ * "columns": a list of {"heading", "key"}, in which an ignored column lacks its key. "assumed_units" lists the SKUs of
+ * weighed articles that have got "kg" because the file says no unit.
  *
  * `name` is what the sentences call the file. `chosen` is NULL, or a list like "columns" with what the user has chosen
  * for some headings. NULL: it is no catalog at all. */

@@ -20,7 +20,8 @@ bool catalog_is_heading(const char *text);
 /* `heading` is that of the cell's column, or NULL for the whole line. */
 typedef void catalog_mistake_sink(void *data, int line, const char *heading, const char *what);
 
-/* Check the text of a catalog. The sink, which may be NULL, gets the first mistake of each cell.
+/* Check the text of a catalog. The sink, which may be NULL, gets the first mistake of each cell. With one, the text
+ * may be a part of a catalog, whose options are elsewhere.
  * ERR_INVALID: there is a mistake that no sink got. ERR_FULL. */
 int MUST_CHECK catalog_check(const char *text, size_t len, catalog_mistake_sink *sink, void *data);
 

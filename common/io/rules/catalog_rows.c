@@ -640,6 +640,7 @@ int catalog_rows_read(struct catalog_owned *o, size_t len, json_t *names,
 		o->by_sku[i] = &o->rows[i];
 	qsort(o->by_sku, o->catalog.n, sizeof(*o->by_sku), compare_rows);
 	check_member_prices(&r);
-	check_options(&r);
+	if (sink == NULL)
+		check_options(&r);
 	return r.result;
 }

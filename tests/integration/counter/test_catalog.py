@@ -47,6 +47,8 @@ EXPORTS = {
     "merged cells": ("分类,名称,规格,售价（外卖）,零售价\n茶,奶绿,中杯,16,14\n,,大杯,19,17\n,共 2 条\n,备注：含税\n",
                      "奶绿 中杯,奶绿 中杯,茶,14\n奶绿 大杯,奶绿 大杯,茶,17"),
     "levels": ("名称,售价,库存,单位\na,1,2,元/ＫＧ\nb,1,-5\nc,1,9999999\n", "a,a,,1,,kg,,,yes,2\nb,b,,1,,,,,yes,0\nc,c,,1"),
+    "another heading": ("货号,品名,会员价格,含税零售价\n00125,毛巾,9,9.80\n", "00125,毛巾,,9.8,,,,9"),
+    "no unit": ("名称,售价,是否称重\n苹果,6,是\n", "苹果,苹果,,6,,kg"),
     "by hand": ("品名,单价（元/斤）\n香蕉,３.５\n", "香蕉,香蕉,,3.5,,斤")}
 
 
@@ -124,6 +126,9 @@ class Files(unittest.TestCase):
                 ("名称,单位,售价,是否称重\n苹果,克,6,是\n", "needs the unit kg", "单位须为 kg"),
                 ("名称,单位,售价,会员价,仅限门店\n梨,斤,6,5\n梨,kg,12,,0102\n", "member price for another unit", "另一种单位"),
                 ("货号,名称,售价,PLU\n00012,苹果,6\n7,榴莲,30,12\n", "also another article's SKU", "另一种商品的编码"),
+                ("名称,堂食单价,外卖单价\n茶,5,6\n", "call one column Name, and one Price", "“名称”和“售价”"),
+                (head.strip() + ",options\nA,a,c,1,B\n", "no option has the SKU 'B'", "没有编码为“B”的做法"),
+                (head.strip() + ",option_group,options\nA,a,c,1,g,A\n", "cannot have options", "不能再带做法"),
                 (head, "new.csv: has no articles", "没有商品"),
                 (b"\xd0\xcf\x11\xe0", "it is an old .xls file", "另存为"),
                 (many_articles(20001), "line 20002: a catalog has at most 20000 rows", "最多 20000 行")):
@@ -183,6 +188,25 @@ class Files(unittest.TestCase):
 
         for note in ("free of charge.*: 鱼", "without a price.*: 虾", "by the piece.*: 茶", "without a category.*: 茶"):
             self.assertRegex(output, note + "\n")
+
+    def test_a_check_names_absurd_prices(self):
+        path = write_rules(self.folder, "名称,售价,会员价,进价\n礼篮,398,0.01,\n桃子,13,12,5\n毛巾,2,,20\n")
+
+        _, output = tribctl("rules", "check", path, language="zh_CN.UTF-8")
+
+        self.assertRegex(output, "(?s)“礼篮”的会员价 .*0.01 不到售价 .*398.* 的一半.*“毛巾”的售价 .* 低于成本")
+        self.assertNotIn("桃子", output)
+
+    def test_a_check_names_an_offer_by_quantity_that_has_only_options(self):
+        path = pathlib.Path(write_rules(self.folder, "名称,分类,售价,适用类别\n奶茶,茶,16,\n珍珠,加料,2,茶\n"))
+        offers = [{"id": name, "type": "percentage", "value": 100, "buy": 2, "get": 1, "categories": [category]}
+                  for name, category in (("teas", "茶"), ("toppings", "加料"))]
+        path.write_text(json.dumps({**json.loads(path.read_text("ascii")), "promotions": offers}), "ascii")
+
+        _, output = tribctl("rules", "check", str(path))
+
+        self.assertRegex(output, r"promotions\[1\].*has only options")
+        self.assertNotIn("promotions[0]", output)
 
     def test_a_check_says_how_to_apply_member_prices(self):
         _, output = tribctl("rules", "check", write_rules(self.folder, EXPORTS["银豹"][0]))
