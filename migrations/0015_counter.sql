@@ -62,8 +62,8 @@ CREATE TABLE trib.article (
 	PRIMARY KEY (sku, store)
 );
 
--- What HQ keeps of an article outside the rules, because hosts keep their down logs for ever. The article may be one that
--- waits for approval, or that has left the catalog.
+-- What HQ keeps of an article outside the rules, because hosts keep their down logs for ever. The article may be one
+-- that waits for approval, or that has left the catalog.
 CREATE TABLE trib.article_detail (
 	sku text PRIMARY KEY,
 	description text,

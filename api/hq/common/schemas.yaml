@@ -842,7 +842,7 @@ components:
         base_version: {type: integer}
         names:
           type: object
-          description: 'Of what those changes refer to, by `article:SKU`, `category:ID`, `tier:ID` and `account_type:ID`.'
+          description: 'Of what those changes name, by `article:SKU`, `category:ID`, `tier:ID` and `account_type:ID`.'
           additionalProperties: {$ref: '#/components/schemas/Text'}
         ring: {type: integer}
         version: {type: string, description: That the ring's hosts are to install.}

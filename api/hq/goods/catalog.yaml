@@ -136,14 +136,26 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
-  /v1/free-sku:
-    get:
-      operationId: getFreeSku
+  /v1/article-numbers:
+    post:
+      operationId: reserveArticleNumbers
       tags: [Rules]
-      summary: A number for a new article
-      description: It is above those that any article, proposal or picture has had. HQ does not reserve it.
-      x-rights: [rules]
-      x-statement: free_sku
+      summary: Reserve numbers as the SKUs of new articles
+      description: They follow each other from `sku` on, and are above those that any article or proposal has had.
+      x-title: [为新商品分配编码, Reserve SKUs for new articles]
+      x-rights: [rules, propose]
+      x-statement: reserve_article_numbers
+      x-connection: decisions
+      parameters: [{$ref: '#/components/parameters/key'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [count]
+              properties: {count: {type: integer, minimum: 1, maximum: 1000}}
+              additionalProperties: false
       responses:
         '200':
           description: The answer.
@@ -163,9 +175,13 @@ components:
           items: {type: string}
           description: The first 1,000, and a sentence that counts the rest.
         notes: {type: array, items: {type: string}, description: Such as the columns that are ignored.}
+        assumed_units:
+          type: array
+          items: {type: string}
+          description: The SKUs of weighed articles that have got `kg` because the file says no unit.
         columns:
           type: array
-          description: "Of the row with the headings, or of the likeliest one. Absent if the file has the stores' format."
+          description: "Of the headings' row, or of the likeliest one. Absent if the file has the stores' format."
           items: {$ref: '#/components/schemas/CatalogColumn'}
 
     CatalogColumn:

@@ -19,7 +19,8 @@ static size_t number_at(const uint8_t *p)
 }
 
 /* Whether this is a whole JPEG, whose first frame has at most so many pixels each way. A segment is 0xFF, a marker, and
- * its length with these two bytes (ITU-T T.81, annex B). The markers 0xC0 to 0xC2 begin the frames that browsers show. */
+ * its length with these two bytes (ITU-T T.81, annex B). The markers 0xC0 to 0xC2 begin the frames that browsers
+ * show. */
 static bool is_jpeg(const uint8_t *b, size_t len, size_t max_pixels)
 {
 	if (len < 4 || number_at(b) != 0xffd8 || number_at(b + len - 2) != 0xffd9)

@@ -32,9 +32,10 @@ FROM trib.article_detail
 WHERE picture = @hash::text
 LIMIT 1;
 
--- name: free_sku
--- Numbers of more than seven digits are probably barcodes, and 100001 is the first.
-SELECT jsonb_build_object('sku', (greatest(max(sku::int), 100000) + 1)::text)
+-- name: reserve_article_numbers(count)
+-- They begin at 100001. Numbers from 9000000 on are probably barcodes, or mistyped. An empty row reserves the last one.
+INSERT INTO trib.article_detail (sku)
+SELECT (greatest(max(sku::int), 100000) + @count::int)::text
 FROM (
 	SELECT id FROM trib.display_name WHERE kind = 'article'
 	UNION ALL
@@ -42,4 +43,5 @@ FROM (
 	UNION ALL
 	SELECT sku FROM trib.article_detail
 ) used (sku)
-WHERE sku ~ '^[0-9]{1,7}$';
+WHERE sku ~ '^[0-8]?[0-9]{1,6}$'
+RETURNING jsonb_build_object('sku', (sku::int - @count::int + 1)::text);

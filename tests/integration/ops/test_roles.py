@@ -384,10 +384,17 @@ def _(case):
             ("POST rule-trials", {"file": json.dumps(rules()["rules"]), "day": "2020-01-01"})]
 
 
+@action("See the articles' pictures", "查看商品图片")
+def _(case):
+    case.chain.sql("INSERT INTO trib.article_detail VALUES ('roles', NULL, 'ab', '1', '1') ON CONFLICT DO NOTHING")
+    return [("POST article-lookups", {"skus": ["roles"]}), "GET article-pictures/ab"]
+
+
 @action("Publish rules", "发布规则")
 def _(_case):
     return [("POST rule-parts", {"parts": ["e30="]}), ("POST rules", {**rules(), "dry_run": True}),
             ("POST catalog-files", {"file": base64.b64encode(b"Name,Price\nTea,5\n").decode()}),
+            ("POST article-details", {"sku": "tea", "description": "Green"}), ("POST article-numbers", {"count": 1}),
             ("POST rule-changes", {"changes": [{"setting": "counter.footer", "old": None, "new": "Thank you"}],
                                    "reason": "test", "dry_run": True}),
             ("POST rule-drafts", {"file": json.dumps(rules()["rules"])}), ("POST rules", rules())]
