@@ -27,8 +27,8 @@ struct rule_changes_result { /* all is owned: see rule_changes_finish() */
 };
 
 /* Check that this is a list of changes. The values are judged only when the result is compiled. No two changes
- * may set one thing: a version that waits could get only the first, whose value the approver does not see in the result.
- * ERR_INVALID: err (RULES_ERROR_BYTES) is one line, such as "changes[2].old: is required". */
+ * may set one thing: a version that waits could get only the first, whose value the approver does not see in the
+ * result. ERR_INVALID: err (RULES_ERROR_BYTES) is one line, such as "changes[2].old: is required". */
 int MUST_CHECK rule_changes_check(const json_t *changes, char *err);
 
 /* Apply checked changes in their order, to a source that rule_source_read() has accepted. `today` decides which next

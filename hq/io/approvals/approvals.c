@@ -84,11 +84,15 @@ const struct proposal_kind rules_proposals = {
 
 static json_t *changed_meanwhile(const struct rules_change_result *r)
 {
-	return json_pack("{s:s, s:O, s:o, s:o}", "why", "changed_meanwhile", "conflict",
-			 r->conflict, "detail",
-			 json_sprintf("this has changed meanwhile: %s", r->published.message),
-			 "detail_zh",
-			 json_sprintf("申请提交后此项已被改动：%s", r->published.message));
+	char zh[RULES_ERROR_BYTES + 64], en[RULES_ERROR_BYTES + 64];
+	json_t *facts;
+
+	snprintf(zh, sizeof(zh), "申请提交后此项已被改动：%s", r->published.message);
+	snprintf(en, sizeof(en), "this has changed meanwhile: %s", r->published.message);
+	facts = api_detail(zh, en);
+	(void)json_object_update_new(facts, json_pack("{s:s, s:O}", "why", "changed_meanwhile",
+						      "conflict", r->conflict));
+	return facts;
 }
 
 static void on_changed(void *ctx, const struct rules_change_result *r)

@@ -1,9 +1,9 @@
 /* Remembers the versions of the rules that have a catalog, so that the books check reads and compiles each only once.
  *
  * The check goes store by store, and each store names thousands of versions. These do not fit into memory as they are.
- * But a price depends only on the catalog's member prices, and most versions differ only in their catalog. So this keeps
- * each distinct source without its catalog, and for each SKU the history of its member price. From these it builds the
- * rules of a version again, but only if they differ from those that were asked for last.
+ * But a price depends only on the catalog's member prices, and most versions differ only in their catalog. So this
+ * keeps each distinct source without its catalog, and for each SKU the history of its member price. From these it
+ * builds the rules of a version again, but only if they differ from those that were asked for last.
  *
  * All functions abort when memory runs out. */
 #ifndef TRIB_HQ_RULE_HISTORY_H

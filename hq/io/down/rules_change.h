@@ -24,7 +24,8 @@ struct rules_change_request { /* all is borrowed for the call */
 
 struct rules_change_result { /* all is borrowed for the call of done */
 	struct rules_result published; /* a refusal has the `param` "changes" or "rules" */
-	json_t *conflict; /* not NULL: this change has refused the list (CG3); `now` is what was found. The message names it. */
+	/* Not NULL: this change has refused the list (CG3). Its `now` is what was found, and the message names it. */
+	json_t *conflict;
 	size_t n_applied; /* the changes that have an effect. If there is none, nothing is published. */
 
 	/* The rest is for a proposal of those changes. */

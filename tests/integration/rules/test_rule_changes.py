@@ -122,10 +122,12 @@ class Approved(unittest.TestCase):
         waiting = self.publish(CATALOG.replace(",24,", ",30,"), "--at", "2099-03-01")
         cells = {"next_price_yuan": "28", "next_from": "2099-02-01"}
 
-        proposal = self.waits(*(price(sku, "", new, column) for sku in ("latte", "bread") for column, new in cells.items()))
+        proposal = self.waits(*(price(sku, "", new, column) for sku in ("latte", "bread")
+                                for column, new in cells.items()))
         self.zhao.approve(proposal)
 
-        self.assertEqual([(k["sku"], k["column"], k["now"]) for k in proposal["kept"]], [("latte", "price_yuan", "30.00")])
+        self.assertEqual([(k["sku"], k["column"], k["now"]) for k in proposal["kept"]],
+                         [("latte", "price_yuan", "30.00")])
         self.assertEqual([row.get("next_price_yuan") for row in self.lin.source(waiting + 2)[1].values()], [None, "28"])
 
     def test_changes_that_would_spoil_a_waiting_version_are_refused(self):
@@ -291,9 +293,11 @@ class Model:
             change = {"setting": "counter.footer", "new": f"欢迎 {number}"}
         elif thing.startswith("offer"):
             rule = {"id": thing, "type": "fixed", "value": number}
-            change = {"section": "promotions", "id": thing, "new": None if is_removal and thing in self.offers else rule}
+            change = {"section": "promotions", "id": thing,
+                      "new": None if is_removal and thing in self.offers else rule}
         elif thing not in self.rows or (is_removal and thing.startswith("A")):
-            change = {"sku": thing, "new": None if thing in self.rows else {"name": 'a, "b"', "price_yuan": str(number)}}
+            change = {"sku": thing,
+                      "new": None if thing in self.rows else {"name": 'a, "b"', "price_yuan": str(number)}}
         else:
             change = {"sku": thing, "column": self.random.choice(["name", "price_yuan"]), "new": str(number)}
         return {**change, "old": self.value(change)}
@@ -421,7 +425,8 @@ class ManyVersions(unittest.TestCase):
         rules, stores, written = Rules(chain), [host["store"] for host in chain.stores()], []
         version = rules.publish({**CAFE, "prices": [{"id": "members", "list": "catalog.csv"}]},
                                 "sku,name,category,price_yuan,member_price_yuan,barcodes,cost_yuan\n" + "".join(
-                                    f"A{n},商品名称第{n}号,c{n % 40},900,800,69{n * 7919:011},5\n" for n in range(n_articles)))
+                                    f"A{n},商品名称第{n}号,c{n % 40},900,800,69{n * 7919:011},5\n"
+                                    for n in range(n_articles)))
         self.wait_saved(rules, version)
         for store in stores:
             chain.till(store, "POST", "/v1/cards", {"card_no": f"6{store}"})
