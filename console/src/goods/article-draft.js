@@ -3,12 +3,21 @@ import { t } from '../language.js'
 import { storeNow } from '../offers/sentences.js'
 import { FLAGS, categoriesIn, categoryName, isYes, storesIn } from './catalog-file.js'
 import { checkGroup, groupRows, groupsIn, numberOptions, optionsFor } from './option-group.js'
-import { YUAN_MISTAKE, bytesOf, categoryCells, isOnSale, nameOf, readText, readYuan, withCells } from './rows.js'
+import {
+  YUAN_MISTAKE,
+  bytesOf,
+  categoryCells,
+  following,
+  isOnSale,
+  nameOf,
+  readText,
+  readYuan,
+  withCells,
+} from './rows.js'
 
 const AMOUNTS = ['price_yuan', 'member_price_yuan', 'cost_yuan']
 const NUMBERS = ['points', 'min_stock']
 const MAX_BYTES = { name: 200, name_en: 200, category: 64, unit: 64, sku: 64 }
-const PRICES = ['price_yuan', 'next_price_yuan', 'next_from']
 
 /* The headings of the fields that are folded under "More". */
 export const RARE = ['sku', 'barcodes', 'unit', 'name_en', ...NUMBERS]
@@ -18,6 +27,7 @@ const storeDraft = row => ({
   stores: storesIn(row.name.stores),
   price_yuan: row.cells.price_yuan ?? '',
   isOnSale: isOnSale(row),
+  keepsNextPrice: true,
   mistakes: {},
 })
 
@@ -71,6 +81,25 @@ function checkStores(draft) {
   }
 }
 
+const hasNewAmount = (part, key, old = {}) => ![null, old[key] ?? ''].includes(readYuan(part[key], old[key]))
+
+export const rowOfStores = (article, { key }) => key && article.rows.find(row => row.name.stores === key)
+
+function checkDay(draft, article) {
+  const { mistakes } = draft
+  const prices = [[draft, article], ...draft.storeRows.map(part => [part, rowOfStores(article, part)])]
+  const changed = prices.filter(([part, row]) => hasNewAmount(part, 'price_yuan', row?.cells))
+  if (!(draft.from > storeNow().slice(0, 10)))
+    mistakes.from = t('请选择明天或以后的日期。', 'Choose tomorrow or a later day.')
+  if (changed.length === 0 || changed.some(([part]) => !part.price_yuan.trim()))
+    mistakes.price_yuan ??= t('请填写届时的新售价。', 'Enter the price that begins on that day.')
+  if (hasNewAmount(draft, 'member_price_yuan', article.cells))
+    mistakes.member_price_yuan = t(
+      '会员价不能指定日期，请另行修改。',
+      'A member price cannot wait. Change it separately.',
+    )
+}
+
 /* Sets the `mistakes` of the draft and of its parts, and returns whether it has none. HQ checks the rest. */
 export function checkArticle(draft, catalog, article) {
   const mistakes = {}
@@ -81,14 +110,8 @@ export function checkArticle(draft, catalog, article) {
   for (const key of NUMBERS)
     if (!/^\d{0,7}$/.test(draft[key].normalize('NFKC').trim()))
       mistakes[key] = t('请填写整数。', 'Enter a whole number.')
-  if (draft.from !== null && !(draft.from > storeNow().slice(0, 10)))
-    mistakes.from = t('请选择明天或以后的日期。', 'Choose tomorrow or a later day.')
-  if (
-    draft.from !== null &&
-    ['', article.cells.price_yuan].includes(readYuan(draft.price_yuan, article.cells.price_yuan))
-  )
-    mistakes.price_yuan = t('请填写届时的新售价。', 'Enter the price that begins on that day.')
   draft.mistakes = mistakes
+  if (draft.from !== null) checkDay(draft, article)
   checkCodes(draft, catalog, article)
   checkStores(draft)
   const names = groupsIn(catalog).map(group => group.name)
@@ -102,15 +125,16 @@ export function checkArticle(draft, catalog, article) {
 export const chosenOptions = (draft, catalog, groups) =>
   draft.options ?? optionsFor(groups, categoryCells(catalog.categories, readText(draft.category)).category)
 
-function priceCells(draft, old) {
-  const price = readYuan(draft.price_yuan, old.price_yuan) ?? old.price_yuan
-  if (draft.from) return { next_price_yuan: price, next_from: draft.from }
-  return { price_yuan: price, ...(!draft.keepsNextPrice && { next_price_yuan: '', next_from: '' }) }
+/* `part` is the draft or one of its `storeRows`, whose row has the cells `old`. */
+function priceCells(part, from, old) {
+  const price = readYuan(part.price_yuan, old.price_yuan) ?? old.price_yuan
+  if (from && hasNewAmount(part, 'price_yuan', old)) return { next_price_yuan: price, next_from: from }
+  return { price_yuan: price, ...(!part.keepsNextPrice && { next_price_yuan: '', next_from: '' }) }
 }
 
 /* Only what the user has changed, so that the file's own spelling of the other cells stays. */
 function editedCells(draft, first, catalog, old) {
-  const cells = priceCells(draft, old)
+  const cells = priceCells(draft, draft.from, old)
   const isEdited = key => JSON.stringify(draft[key]) !== JSON.stringify(first[key])
   for (const key of ['name', 'name_en', 'unit'].filter(isEdited)) cells[key] = readText(draft[key])
   for (const key of ['member_price_yuan', 'cost_yuan']) cells[key] = readYuan(draft[key], old[key]) ?? old[key]
@@ -123,23 +147,21 @@ function editedCells(draft, first, catalog, old) {
 
 const storesCell = (stores, old) => (old && String(storesIn(old)) === String(stores) ? old : stores.join(' '))
 
-/* A store's row is a whole one. It follows each change of a cell in which it equalled the first row, except for prices. */
-function storeRow(draft, sku, [oldFirst, ...oldOthers], first) {
-  const old = oldOthers.find(row => row.name.stores === draft.key)
-  const { cells } = old ?? withCells(first, { next_price_yuan: '', next_from: '' })
-  const followed = Object.keys({ ...oldFirst?.cells, ...first.cells })
-    .filter(key => old && !PRICES.includes(key) && cells[key] === oldFirst.cells[key])
-    .map(key => [key, first.cells[key]])
-  const isSwitched = draft.isOnSale !== isOnSale({ cells })
+/* A new one begins as a copy of the first row. */
+function storeRow(part, from, article, first) {
+  const old = rowOfStores(article, part)
+  const { cells } = old ? following(old, article, first) : first
+  const isSwitched = part.isOnSale !== isOnSale({ cells })
+  const priced = old || part.price_yuan.trim() ? part : { price_yuan: cells.price_yuan ?? '' }
   return withCells(
-    { name: { sku, stores: storesCell(draft.stores, draft.key) }, cells },
-    {
-      ...Object.fromEntries(followed),
-      price_yuan: readYuan(draft.price_yuan, cells.price_yuan) ?? cells.price_yuan,
-      ...(isSwitched && { on_sale: draft.isOnSale ? 'yes' : 'no' }),
-    },
+    { name: { sku: first.name.sku, stores: storesCell(part.stores, part.key) }, cells },
+    { ...priceCells(priced, from, cells), ...(isSwitched && { on_sale: part.isOnSale ? 'yes' : 'no' }) },
   )
 }
+
+/* How many SKUs articleRows() will ask for, at most. */
+export const countUnnumbered = draft =>
+  [draft, ...draft.newGroups.flatMap(group => group.options)].filter(part => !part.sku?.trim()).length
 
 /* The rows of the article and of its new options. newSku() numbers whatever is new, once; without it, new groups are
  * left out. */
@@ -154,7 +176,7 @@ export function articleRows(draft, catalog, article, newSku) {
   const first = withCells({ name: { sku, stores }, cells: article?.cells }, cells)
   return [
     first,
-    ...draft.storeRows.map(row => storeRow(row, sku, old, first)),
+    ...draft.storeRows.map(row => storeRow(row, draft.from, article, first)),
     ...groups.flatMap(group => groupRows(group, undefined, catalog.categories)),
   ]
 }

@@ -1,17 +1,16 @@
 // The form of one article. Its picture and description are saved at once, and its other fields are proposed as changes.
 import { ElButton, computed, html, onMounted, reactive, ref, watch } from '../libraries.js'
 import { t } from '../language.js'
-import { get } from '../api.js'
-import { day } from '../format.js'
+import { post } from '../api.js'
 import { askToChange } from '../offers/change-list.js'
 import { changeInWords } from '../offers/change-words.js'
 import { showHistory } from '../offers/history.js'
 import { askBeforeLeaving } from '../parts/leaving.js'
-import { notify } from '../parts/notify.js'
+import { notify, notifyWarning } from '../parts/notify.js'
 import { errorInWords } from '../parts/reasons.js'
 import { may, user } from '../session.js'
-import { RARE, articleDraft, articleRows, checkArticle } from './article-draft.js'
-import { More, Options, StoreTerms, yuanInWords } from './article-parts.js'
+import { RARE, articleDraft, articleRows, checkArticle, countUnnumbered } from './article-draft.js'
+import { More, NextPrice, Options, StoreTerms } from './article-parts.js'
 import { categoryName } from './catalog-file.js'
 import { Picture, details, pictureOf, readDetails, readPicture, saveDetails, urlOf } from './details.js'
 import { Amount, Link, Mistake, Text, showMistake } from './fields.js'
@@ -20,13 +19,10 @@ import { catalogChanges, catalogIn, isOption, nameOf, readText } from './rows.js
 
 const SUMMARY_MAX = 3 // changes
 
-/* Returns a function that gives unused numbers as SKUs. Articles that await approval have some, which only HQ knows. */
-export async function skuSource({ articles }) {
-  let next = Number((await get('/free-sku')).sku)
-  return () => {
-    while (articles.has(String(next))) next++
-    return String(next++)
-  }
+/* Has HQ reserve `count` numbers. Returns a function that gives the next one as an SKU. */
+export async function skuSource(count) {
+  let next = count > 0 && Number((await post('/article-numbers', { count })).sku)
+  return () => String(next++)
 }
 
 /* The ids of the categories that have an article which is no option. */
@@ -55,34 +51,47 @@ function PictureField({ view, url, name }) {
       ${label}
       <input type="file" accept="image/*" aria-label=${label} onChange=${choose} />
     </label>
-    ${url && html`<${Link} text=${t('移除', 'Remove')} label=${t('移除图片', 'Remove the picture')} act=${() => (view.picture = { small: '' })} />`}
+    ${
+      url &&
+      html`<${Link}
+      text=${t('移除', 'Remove')}
+      label=${t('移除图片', 'Remove the picture')}
+      act=${() => (view.picture = { small: '' })}
+    />`
+    }
   </div>`
-}
-
-function NextPrice({ draft, cells }) {
-  const [when, price] = [day(cells.next_from), yuanInWords(cells.next_price_yuan)]
-  return html`<p class="note">
-    ${t(`${when}起改为 ${price}。`, `From ${when}, it costs ${price}. `)}
-    <${Link} text=${t('取消调价', 'Call this off')} act=${() => (draft.keepsNextPrice = false)} />
-  </p>`
 }
 
 function When({ draft }) {
   const now = user.value.rules_need_approval ? t('批准后立即生效', 'Starts once approved') : t('立即生效', 'Starts now')
   const label = t('调价日期', 'Day of the new price')
   return html`<span class="when">
-    <select class="choose" aria-label=${t('生效时间', 'Start')} onChange=${({ target }) => (draft.from = target.value ? '' : null)}>
+    <select
+      class="choose"
+      aria-label=${t('生效时间', 'Start')}
+      onChange=${({ target }) => (draft.from = target.value ? '' : null)}
+    >
       <option value="" selected=${draft.from === null}>${now}</option>
       <option value="later" selected=${draft.from !== null}>${t('指定日期调价', 'New price from a day')}</option>
     </select>
-    ${draft.from !== null && html`<${Text} of=${draft} name="from" label=${label} isBare=${true} more=${{ type: 'date' }} />`}
+    ${
+      draft.from !== null &&
+      html`<${Text}
+      of=${draft}
+      name="from"
+      label=${label}
+      isBare=${true}
+      more=${{ type: 'date' }}
+    />`
+    }
   </span>`
 }
 
 function Summary({ changes, source }) {
   const words = changes.slice(0, SUMMARY_MAX).map(change => changeInWords(change, source))
   const effect = user.value.rules_need_approval ? t('，批准后生效。', '. It needs approval.') : t('。', '.')
-  return html`<p class="note warning summary">${words.join(t('；', '; '))}${changes.length > SUMMARY_MAX && '…'}${effect}</p>`
+  const more = changes.length > SUMMARY_MAX ? '…' : ''
+  return html`<p class="note warning summary">${words.join(t('；', '; ')) + more + effect}</p>`
 }
 
 /* HQ names a cell by its line and its heading. Returns whether the refusal belongs to a field. */
@@ -145,10 +154,18 @@ export const ArticleForm = {
       if (article) readDetails([sku]).catch(error => (view.error = error))
     })
 
-    async function finish() {
-      if (hasNewDetails()) await saveDetails(article?.sku ?? readText(draft.sku), newDetails())
+    const saveNewDetails = () => saveDetails(article?.sku ?? readText(draft.sku), newDetails())
+
+    function finish() {
       view.isDone = true
       done()
+    }
+
+    /* HQ has the changes by now, so the form is done even if this fails. */
+    async function finishWithDetails() {
+      const unsaved = t('图片和简介未保存：', 'The picture and the description were not saved: ')
+      if (hasNewDetails()) await saveNewDetails().catch(error => notifyWarning(unsaved + errorInWords(error)))
+      finish()
     }
 
     async function attempt(act) {
@@ -167,11 +184,13 @@ export const ArticleForm = {
 
     async function submit() {
       if (!checkArticle(draft, catalog, article)) return unfoldMistakes(draft, view)
-      const changes = changesWith(!article || draft.newGroups.length > 0 ? await skuSource(catalog) : undefined)
+      const changes = changesWith(await skuSource(countUnnumbered(draft)))
       const reason = article ? t('修改商品', 'Change of an article') : t('新建商品', 'New article')
-      if (changes.length > 0) return askToChange({ changes, source, reason, done: finish })
-      if (hasNewDetails()) await finish().then(() => notify(t('已保存。', 'Saved.')))
-      else cancel()
+      if (changes.length > 0) return askToChange({ changes, source, reason, done: finishWithDetails })
+      if (!hasNewDetails()) return cancel()
+      await saveNewDetails()
+      notify(t('已保存。', 'Saved.'))
+      finish()
     }
 
     function onSubmit(event) {
@@ -181,11 +200,7 @@ export const ArticleForm = {
 
     function remove() {
       const changes = catalogChanges(source, article.rows, [])
-      const afterwards = () => {
-        view.isDone = true
-        done()
-      }
-      attempt(() => askToChange({ changes, source, reason: t('删除商品', 'Removal of an article'), done: afterwards }))
+      attempt(() => askToChange({ changes, source, reason: t('删除商品', 'Removal of an article'), done: finish }))
     }
 
     return () => {
@@ -202,7 +217,12 @@ export const ArticleForm = {
           <div class="with-picture">
             <${PictureField} view=${view} url=${url} name=${draft.name} />
             <${Text} of=${draft} name="name" label=${t('名称', 'Name')} />
-            <${Text} of=${draft} name="category" label=${t('分类', 'Category')} more=${{ list: 'categories', placeholder: t('选择或输入新分类', 'Choose, or type a new one') }} />
+            <${Text}
+              of=${draft}
+              name="category"
+              label=${t('分类', 'Category')}
+              more=${{ list: 'categories', placeholder: t('选择或输入新分类', 'Choose, or type a new one') }}
+            />
             <datalist id="categories">
               ${categories.map(id => html`<option key=${id} value=${categoryName(catalog.categories, id)} />`)}
             </datalist>
@@ -213,10 +233,10 @@ export const ArticleForm = {
             ${amount('member_price_yuan', t('会员价（元）', 'Member price'))}
             ${amount('cost_yuan', t('成本（元）', 'Cost'))}
           </div>
-          ${article?.cells.next_from && draft.keepsNextPrice && !draft.from && html`<${NextPrice} draft=${draft} cells=${article.cells} />`}
+          <${NextPrice} part=${draft} cells=${article?.cells} />
           <${Text} of=${view} name="description" label=${t('简介', 'Description')} more=${{ maxlength: 300 }} />
           ${!(article && isOption(article)) && html`<${Options} ...${{ draft, view, catalog, groups }} />`}
-          <${StoreTerms} draft=${draft} view=${view} />
+          <${StoreTerms} ...${{ draft, view, article }} />
           <${More} draft=${draft} view=${view} remove=${article && remove} />
         </fieldset>
         ${summary.value.length > 0 && html`<${Summary} changes=${summary.value} source=${source} />`}

@@ -5,11 +5,11 @@ import { count } from '../format.js'
 import { askToChange } from '../offers/change-list.js'
 import { askBeforeLeaving } from '../parts/leaving.js'
 import { errorInWords } from '../parts/reasons.js'
-import { columnTitles, storesIn, tableOf } from './catalog-file.js'
+import { columnTitles, isYes, storesIn, tableOf } from './catalog-file.js'
 import { Imported, convertCatalog } from './catalog-sheet.js'
 import { savePictures } from './details.js'
 import { Check } from './fields.js'
-import { catalogChanges, catalogIn, categoryCells, keyOf, readRows, withCells } from './rows.js'
+import { catalogChanges, catalogIn, categoryCells, following, keyOf, readRows, withCells } from './rows.js'
 
 /* Columns that only a file has. The converter merges them into others. */
 const mergedTitles = () => ({
@@ -19,50 +19,63 @@ const mergedTitles = () => ({
   weighed: t('是否称重', 'Sold by weight'),
 })
 
-/* Returns a function that finds the catalog's row for one of the file. A file without SKUs has got its barcodes or names
- * as SKUs. Those identify an article too, unless several have the name. */
-function finderOf({ rows }, hasSkus) {
+/* Returns a function that finds the catalog's row for one of the file. A file without SKUs has got its barcodes or
+ * names as SKUs. Those identify an article too, unless several have the name. A file without stores means an article's
+ * first row, also if that is only for some stores. */
+function finderOf({ rows, articles }, keys) {
   const byKey = new Map(rows.map(row => [keyOf(row), row]))
   const [byBarcode, byName] = [new Map(), new Map()]
-  for (const row of hasSkus ? [] : rows.filter(({ name }) => !name.stores)) {
-    for (const code of storesIn(row.cells.barcodes ?? '')) byBarcode.set(code, row)
-    byName.set(row.cells.name, byName.has(row.cells.name) ? undefined : row)
+  for (const article of keys.includes('sku') ? [] : articles.values()) {
+    for (const code of storesIn(article.cells.barcodes ?? '')) byBarcode.set(code, article)
+    byName.set(article.cells.name, byName.has(article.cells.name) ? undefined : article)
   }
   return ({ name, cells }) => {
     const named = byName.get(cells.name)
     const mayBeNamed = !cells.barcodes || !named?.cells.barcodes
-    const other = byBarcode.get(name.sku) ?? (mayBeNamed ? named : undefined)
-    return byKey.get(keyOf({ name })) ?? (name.stores ? undefined : other)
+    const article = articles.get(name.sku) ?? byBarcode.get(name.sku) ?? (mayBeNamed ? named : undefined)
+    return keys.includes('stores') ? byKey.get(keyOf({ name: { ...name, sku: article?.sku } })) : article?.rows[0]
+  }
+}
+
+/* The converter fills in some columns that the file lacks. These must not replace what the article `old` has. */
+function keptCells(old, cells, keys, isUnitAssumed) {
+  const codes = [...new Set([old.barcodes, cells.barcodes].flatMap(cell => storesIn(cell ?? '')))]
+  const hasNewCode = codes.length > storesIn(old.barcodes ?? '').length
+  const isStocked = isYes('stocked', old.stocked ?? '')
+  return {
+    ...(!keys.includes('barcodes') && { barcodes: hasNewCode ? codes.join(' ') : old.barcodes }),
+    ...(isUnitAssumed && /^(斤|市斤|公斤|千克|kg)$/i.test(old.unit) && { unit: old.unit }),
+    ...(!keys.includes('stocked') &&
+      (old.stocked || isYes('service', old.service ?? '')) && {
+        stocked: old.stocked,
+        ...(!isStocked && { first_count: '' }),
+      }),
   }
 }
 
 /* The catalog's rows after the import of a converted file. A column that the file lacks stays as it is. */
-function importedRows(catalog, { catalog: text, columns }, replaces) {
+function importedRows(catalog, { catalog: text, columns, assumed_units: assumed }, replaces) {
   const keys = columns?.map(column => column.key) ?? tableOf(text).headings
-  const cleared = Object.fromEntries(
-    Object.keys(columnTitles())
-      .filter(key => keys.includes(key))
-      .map(key => [key, '']),
-  )
-  const [find, updated] = [finderOf(catalog, keys.includes('sku')), new Map()]
-  const homes = new Map()
+  const cleared = Object.fromEntries(keys.filter(key => key in columnTitles()).map(key => [key, '']))
+  const [find, assumedUnits, updated, homes] = [finderOf(catalog, keys), new Set(assumed), new Map(), new Map()]
   const homeOf = category =>
     homes.get(category) ?? homes.set(category, categoryCells(catalog.categories, category)).get(category)
-  const rows = readRows(text).map(row => {
+  const added = []
+  for (const row of readRows(text)) {
     const found = find(row)
     const old = updated.has(found) ? undefined : found
     const { category = '', category_name: label } = row.cells
     const isMoved = keys.includes('category') && !label && homeOf(category).category !== old?.cells.category
     const home = category && !label && { category: homeOf(category).category }
-    const next = withCells(old ?? row, { ...cleared, ...row.cells, ...home, ...(isMoved && homeOf(category)) })
+    const kept = old && keptCells(old.cells, row.cells, keys, assumedUnits.has(row.name.sku))
+    const next = withCells(old ?? row, { ...cleared, ...row.cells, ...kept, ...home, ...(isMoved && homeOf(category)) })
+    const storeRows = old && !keys.includes('stores') ? catalog.articles.get(old.name.sku).rows.slice(1) : []
+    for (const storeRow of storeRows) updated.set(storeRow, following(storeRow, old, next))
     if (old) updated.set(old, next)
-    return { row: next, isNew: !old }
-  })
-  if (replaces) return rows.map(({ row }) => row)
-  return [
-    ...catalog.rows.map(row => updated.get(row) ?? row),
-    ...rows.filter(({ isNew }) => isNew).map(({ row }) => row),
-  ]
+    else added.push(next)
+  }
+  const staying = replaces ? catalog.rows.filter(row => updated.has(row)) : catalog.rows
+  return [...staying.map(row => updated.get(row) ?? row), ...added]
 }
 
 function countsInWords(changes) {
@@ -83,7 +96,13 @@ function Columns({ columns, choose }) {
       ({ heading, key = '' }) => html`<label class="text-field">
         <span>${heading}</span>
         <select class="choose" aria-label=${heading} onChange=${({ target }) => choose(heading, target.value)}>
-          ${titles.map(([value, title]) => html`<option key=${value} value=${value} selected=${value === key}>${title}</option>`)}
+          ${titles.map(
+            ([value, title]) => html`<option
+            key=${value}
+            value=${value}
+            selected=${value === key}
+          >${title}</option>`,
+          )}
         </select>
       </label>`,
     )}
@@ -96,14 +115,20 @@ const Choices = ({ chooseSheet, choosePictures }) => html`<div class="stack">
       ${t('选择表格…', 'Choose a spreadsheet…')}
       <input type="file" accept=".csv,.xlsx,.xls" onChange=${chooseSheet} />
     </label>
-    <small>${t('Excel、CSV 或其他收银系统导出的商品资料，至少要有名称和售价两列。', 'Excel, CSV or another till’s export, with at least a name and a price.')}</small>
+    <small>${t(
+      'Excel、CSV 或其他收银系统导出的商品资料，至少要有名称和售价两列。',
+      'Excel, CSV or another till’s export, with at least a name and a price.',
+    )}</small>
   </p>
   <p>
     <label class="file">
       ${t('选择图片…', 'Choose pictures…')}
       <input type="file" multiple accept="image/*" onChange=${choosePictures} />
     </label>
-    <small>${t('以商品名称或编码命名，如“拿铁.jpg”。可以多选，也可以直接拖到本页。', 'Named by the article’s name or SKU, such as Latte.jpg. You can also drop them on this page.')}</small>
+    <small>${t(
+      '以商品名称或编码命名，如“拿铁.jpg”。可以多选，也可以直接拖到本页。',
+      'Named by the article’s name or SKU, such as Latte.jpg. You can also drop them on this page.',
+    )}</small>
   </p>
 </div>`
 
@@ -163,7 +188,15 @@ export const ArticleImport = {
         <${Choices} ...${{ chooseSheet, choosePictures }} />
         ${view.read && html`<${Imported} of=${view.read} effect=${countsInWords(changes.value)} />`}
         ${view.read?.columns && html`<${Columns} columns=${view.read.columns} choose=${choose} />`}
-        ${view.read?.catalog && catalog.rows.length > 0 && html`<${Check} label=${replaceLabel} isChecked=${view.replaces} set=${isChecked => (view.replaces = isChecked)} />`}
+        ${
+          view.read?.catalog &&
+          catalog.rows.length > 0 &&
+          html`<${Check}
+          label=${replaceLabel}
+          isChecked=${view.replaces}
+          set=${isChecked => (view.replaces = isChecked)}
+        />`
+        }
         ${view.error && html`<p class="note danger" role="alert">${errorInWords(view.error)}</p>`}
         <div class="buttons">
           <${ElButton} onClick=${cancel}>${t('取消', 'Cancel')}<//>

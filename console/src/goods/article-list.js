@@ -1,4 +1,5 @@
-// The list of articles, with its filters and pages. It works on the catalog in the browser, which has up to 20,000 rows.
+// The list of articles, with its filters and pages. It works on the catalog in the browser, which has up to 20,000
+// rows.
 import { ElButton, computed, html, reactive, watch } from '../libraries.js'
 import { t } from '../language.js'
 import { load } from '../api.js'
@@ -22,6 +23,15 @@ const states = () => ({
   on: [t('在售', 'On sale'), isSold],
   off: [t('已下架', 'Off sale'), article => !isSold(article)],
 })
+
+/* A store's row that is off sale at the usual price only says that this store does not sell the article. */
+function switched(article, isOn) {
+  const excludes = (row, i) => i > 0 && [undefined, article.cells.price_yuan].includes(row.cells.price_yuan)
+  if (isSold(article) === isOn) return article.rows
+  return article.rows.map((row, i) =>
+    isOnSale(row) === isOn || (isOn && excludes(row, i)) ? row : withCells(row, { on_sale: isOn ? 'yes' : 'no' }),
+  )
+}
 
 const folded = text => text.normalize('NFKC').toLowerCase()
 
@@ -47,14 +57,13 @@ function awaited(proposals) {
 }
 
 function Price({ article: { cells, rows }, waiting }) {
+  const price = cells.price_yuan && yuanInWords(cells.price_yuan) + (cells.unit ? '/' + cells.unit : '')
   const next = cells.next_from && [day(cells.next_from), yuanInWords(cells.next_price_yuan)]
   return [
     waiting &&
       html`<span class="tag warm">${t('待审批', 'Pending')} ${waiting !== true && yuanInWords(waiting)}</span>`,
     next && html`<span class="tag">${t(`${next[0]}起 ${next[1]}`, `${next[1]} from ${next[0]}`)}</span>`,
-    html`<span class="unbroken">
-      ${cells.price_yuan ? yuanInWords(cells.price_yuan) + (cells.unit ? '/' + cells.unit : '') : t('收银时输入', 'Open price')}
-    </span>`,
+    html`<span class="unbroken">${price ?? t('收银时输入', 'Open price')}</span>`,
     rows.some(row => row.name.stores) && html`<small>${t('因门店而异', 'Differs by store')}</small>`,
   ]
 }
@@ -64,7 +73,15 @@ function Row({ article, categories, isOpen, isChosen, waiting, sold, act }) {
   return html`<tr class=${{ open: isOpen }}>
     <td>
       <div class="article-cell">
-        ${may('propose') && html`<input type="checkbox" aria-label=${t(`选择 ${name}`, `Choose ${name}`)} checked=${isChosen} onChange=${act.choose} />`}
+        ${
+          may('propose') &&
+          html`<input
+          type="checkbox"
+          aria-label=${t(`选择 ${name}`, `Choose ${name}`)}
+          checked=${isChosen}
+          onChange=${act.choose}
+        />`
+        }
         <button type="button" aria-current=${isOpen} onClick=${act.open}>
           <${Picture} url=${pictureOf(article.sku)} name=${name} />
           <span><b>${name}</b><small>${categoryName(categories, article.cells.category ?? '')}</small></span>
@@ -95,11 +112,28 @@ function Filters({ view, found, categories }) {
     </button>`
   return html`<div class="list-filters">
     <span class="chips">${Object.entries(states()).map(chip)}</span>
-    <select class="choose" aria-label=${t('按分类筛选', 'Filter by category')} onChange=${({ target }) => (view.category = target.value)}>
+    <select
+      class="choose"
+      aria-label=${t('按分类筛选', 'Filter by category')}
+      onChange=${({ target }) => (view.category = target.value)}
+    >
       <option value="">${t('全部分类', 'All categories')}</option>
-      ${[...categories.keys()].map(id => html`<option key=${id} value=${id} selected=${id === view.category}>${categoryName(categories, id)}</option>`)}
+      ${[...categories.keys()].map(
+        id => html`<option
+        key=${id}
+        value=${id}
+        selected=${id === view.category}
+      >${categoryName(categories, id)}</option>`,
+      )}
     </select>
-    <input class="choose" type="search" aria-label=${searchLabel} placeholder=${searchLabel} value=${view.search} onInput=${({ target }) => (view.search = target.value)} />
+    <input
+      class="choose"
+      type="search"
+      aria-label=${searchLabel}
+      placeholder=${searchLabel}
+      value=${view.search}
+      onInput=${({ target }) => (view.search = target.value)}
+    />
   </div>`
 }
 
@@ -143,10 +177,10 @@ export const ArticleList = {
       { immediate: true },
     )
 
-    /* change(row) gives a row's new form, or null. */
+    /* change(article) gives its new rows. */
     function propose(articles, reason, change) {
       const rows = articles.flatMap(article => article.rows)
-      const changes = catalogChanges(props.source, rows, rows.map(change).filter(Boolean))
+      const changes = catalogChanges(props.source, rows, articles.flatMap(change))
       const done = () => {
         view.chosen.clear()
         return props.reload()
@@ -155,8 +189,8 @@ export const ArticleList = {
     }
 
     const setOnSale = (articles, isOn) =>
-      propose(articles, isOn ? t('上架', 'Put on sale') : t('下架', 'Taken off sale'), row =>
-        isOnSale(row) === isOn ? row : withCells(row, { on_sale: isOn ? 'yes' : 'no' }),
+      propose(articles, isOn ? t('上架', 'Put on sale') : t('下架', 'Taken off sale'), article =>
+        switched(article, isOn),
       )
 
     function soldInWords(sku) {
@@ -193,7 +227,7 @@ export const ArticleList = {
             <span>${t(`已选 ${chosen.length} 个`, `Chosen: ${chosen.length}`)}</span>
             ${button(t('上架', 'Put on sale'), () => setOnSale(chosen, true))}
             ${button(t('下架', 'Take off sale'), () => setOnSale(chosen, false))}
-            ${button(t('删除', 'Remove'), () => propose(chosen, t('删除商品', 'Removal of articles'), () => null))}
+            ${button(t('删除', 'Remove'), () => propose(chosen, t('删除商品', 'Removal of articles'), () => []))}
           </p>`
         }
         ${

@@ -1,10 +1,10 @@
 // The folded parts of an article's form: its options, its stores, and the fields that few articles need.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
-import { money } from '../format.js'
+import { day, money } from '../format.js'
 import { scaled } from '../offers/fields.js'
 import { storeName } from '../parts/names.js'
-import { chosenOptions, newStoreDraft } from './article-draft.js'
+import { chosenOptions, newStoreDraft, rowOfStores } from './article-draft.js'
 import { Amount, Check, Fold, Link, Stores, Text } from './fields.js'
 import { GroupFields, groupDraft } from './option-group.js'
 import { nameOf } from './rows.js'
@@ -16,13 +16,36 @@ export const yuanInWords = cell => money(scaled(cell ?? '', 2))
 export const optionInWords = option =>
   nameOf(option) + (Number(option.cells.price_yuan) > 0 ? ' +' + yuanInWords(option.cells.price_yuan) : '')
 
+/* `part` is a draft, or one of its `storeRows`. `cells` are those of its row, if it has one. */
+export function NextPrice({ part, cells }) {
+  if (!cells?.next_from || !part.keepsNextPrice) return null
+  const [when, price] = [day(cells.next_from), yuanInWords(cells.next_price_yuan)]
+  return html`<p class="note">
+    ${t(`${when}起改为 ${price}。`, `From ${when}, it costs ${price}. `)}
+    <${Link} text=${t('取消调价', 'Call this off')} act=${() => (part.keepsNextPrice = false)} />
+  </p>`
+}
+
+/* The first option of a group is its preset, so the others keep their order. */
 function GroupChoices({ group, chosen, set }) {
-  const toggle = sku => isChecked => set([...chosen.filter(other => other !== sku), ...(isChecked ? [sku] : [])])
+  function add(sku) {
+    const later = group.options.slice(group.options.findIndex(option => option.sku === sku) + 1)
+    const at = chosen.findIndex(other => later.some(option => option.sku === other))
+    set(at < 0 ? [...chosen, sku] : chosen.toSpliced(at, 0, sku))
+  }
+  const toggle = sku => isChecked => (isChecked ? add(sku) : set(chosen.filter(other => other !== sku)))
+  const preset = group.isSingle && chosen.find(sku => group.options.some(option => option.sku === sku))
+  const labelOf = option => optionInWords(option) + (option.sku === preset ? t('（默认）', ' (preset)') : '')
   return html`<fieldset class="checks">
     <legend>${group.name}</legend>
     ${group.options.map(
       option =>
-        html`<${Check} key=${option.sku} label=${optionInWords(option)} isChecked=${chosen.includes(option.sku)} set=${toggle(option.sku)} />`,
+        html`<${Check}
+          key=${option.sku}
+          label=${labelOf(option)}
+          isChecked=${chosen.includes(option.sku)}
+          set=${toggle(option.sku)}
+        />`,
     )}
   </fieldset>`
 }
@@ -30,9 +53,8 @@ function GroupChoices({ group, chosen, set }) {
 /* `view` has what the form shows, and `groups` are the catalog's. */
 export function Options({ draft, view, catalog, groups }) {
   const chosen = chosenOptions(draft, catalog, groups)
-  const all = groups.flatMap(group => group.options.map(option => option.sku))
   const used = groups.filter(group => group.options.some(option => chosen.includes(option.sku)))
-  const set = skus => (draft.options = all.filter(sku => skus.includes(sku)))
+  const set = skus => (draft.options = skus)
   const newGroup = (group, i) => html`<div class="new-group" key=${i}>
     <${GroupFields} draft=${group} />
     <${Link} text=${t('不要这一组', 'Remove this group')} act=${() => draft.newGroups.splice(i, 1)} />
@@ -45,7 +67,13 @@ export function Options({ draft, view, catalog, groups }) {
         draft.newGroups.map(newGroup),
         html`<p class="links">
           <${Link} text=${t('＋ 新建做法组', '+ New group')} act=${() => draft.newGroups.push(groupDraft())} />
-          ${draft.options && html`<${Link} text=${t('恢复为分类的做法', 'Use those of the category')} act=${() => (draft.options = null)} />`}
+          ${
+            draft.options &&
+            html`<${Link}
+            text=${t('恢复为分类的做法', 'Use those of the category')}
+            act=${() => (draft.options = null)}
+          />`
+          }
         </p>`,
       ],
     }}
@@ -54,17 +82,28 @@ export function Options({ draft, view, catalog, groups }) {
 
 const StoreRow = ({ row, n, remove }) => html`<div class="option-row">
   <${Stores} of=${row} label=${t(`第 ${n} 组门店`, `Stores ${n}`)} />
-  <${Amount} of=${row} name="price_yuan" label=${t(`第 ${n} 组门店的售价（元）`, `Price in stores ${n} (yuan)`)} isBare=${true} placeholder=${t('售价', 'Price')} />
+  <${Amount}
+    of=${row}
+    name="price_yuan"
+    label=${t(`第 ${n} 组门店的售价（元）`, `Price in stores ${n} (yuan)`)}
+    isBare=${true}
+    placeholder=${t('售价', 'Price')}
+  />
   <${Check} label=${t('在售', 'On sale')} isChecked=${row.isOnSale} set=${isChecked => (row.isOnSale = isChecked)} />
   <${Link} text=${t('删除', 'Remove')} label=${t(`删除第 ${n} 组门店`, `Remove stores ${n}`)} act=${remove} />
 </div>`
 
-export function StoreTerms({ draft, view }) {
+export function StoreTerms({ draft, view, article }) {
   const names = stores => listed(stores.map(storeName))
   const own = row => `${names(row.stores)} ${row.isOnSale ? yuanInWords(row.price_yuan) : t('不销售', 'not sold')}`
   const summary = [draft.isEverywhere ? t('全部门店', 'All stores') : names(draft.stores), ...draft.storeRows.map(own)]
   const scope = (label, isEverywhere) =>
-    html`<${Check} type="radio" label=${label} isChecked=${draft.isEverywhere === isEverywhere} set=${() => (draft.isEverywhere = isEverywhere)} />`
+    html`<${Check}
+      type="radio"
+      label=${label}
+      isChecked=${draft.isEverywhere === isEverywhere}
+      set=${() => (draft.isEverywhere = isEverywhere)}
+    />`
   return html`<${Fold} of=${view} name="stores" title=${t('销售门店', 'Stores')} summary=${summary.join(' · ')}>
     ${{
       default: () => [
@@ -73,10 +112,14 @@ export function StoreTerms({ draft, view }) {
           ${scope(t('部分门店', 'Some stores'), false)}
           ${!draft.isEverywhere && html`<${Stores} of=${draft} label=${t('门店', 'Stores')} />`}
         </div>`,
-        draft.storeRows.map(
-          (row, i) => html`<${StoreRow} row=${row} n=${i + 1} remove=${() => draft.storeRows.splice(i, 1)} />`,
-        ),
-        html`<p><${Link} text=${t('＋ 门店单独定价', '+ Another price in some stores')} act=${() => draft.storeRows.push(newStoreDraft())} /></p>`,
+        draft.storeRows.map((row, i) => [
+          html`<${StoreRow} row=${row} n=${i + 1} remove=${() => draft.storeRows.splice(i, 1)} />`,
+          html`<${NextPrice} part=${row} cells=${rowOfStores(article, row)?.cells} />`,
+        ]),
+        html`<p><${Link}
+          text=${t('＋ 门店单独定价', '+ Another price in some stores')}
+          act=${() => draft.storeRows.push(newStoreDraft())}
+        /></p>`,
       ],
     }}
   <//>`
@@ -87,6 +130,10 @@ export function More({ draft, view, remove }) {
   const text = (name, label, more) => html`<${Text} of=${draft} name=${name} label=${label} more=${more} />`
   const flag = (name, label) =>
     html`<${Check} label=${label} isChecked=${draft[name]} set=${isChecked => (draft[name] = isChecked)} />`
+  function setOnSale(isOn) {
+    draft.on_sale = isOn
+    for (const row of draft.storeRows) row.isOnSale &&= isOn
+  }
   const summary = t('条码、单位、库存、积分兑换、英文名称', 'Barcodes, unit, stock, points, English name')
   return html`<${Fold} of=${view} name="more" title=${t('更多', 'More')} summary=${summary}>
     ${{
@@ -100,7 +147,7 @@ export function More({ draft, view, remove }) {
           ${!remove && text('sku', t('编码', 'SKU'), { placeholder: t('自动生成', 'Automatic') })}
         </div>`,
         html`<div class="checks">
-          ${flag('on_sale', t('在售', 'On sale'))}
+          <${Check} label=${t('在售', 'On sale')} isChecked=${draft.on_sale} set=${setOnSale} />
           ${flag('stocked', t('管理库存', 'Keep stock'))}
           ${!draft.stocked && flag('service', t('服务项目', 'Is a service'))}
         </div>`,

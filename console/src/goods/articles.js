@@ -60,7 +60,13 @@ function Body({ data, reload }) {
   return [
     html`<${Pending} of=${data} />`,
     html`<div class=${['with-form', side && 'has-form']} onDragover=${event => event.preventDefault()} onDrop=${onDrop}>
-      <${ArticleList} source=${source} proposals=${data.changes} sku=${route.query.sku} open=${sku => show({ sku })} reload=${reload} />
+      <${ArticleList}
+        source=${source}
+        proposals=${data.changes}
+        sku=${route.query.sku}
+        open=${sku => show({ sku })}
+        reload=${reload}
+      />
       ${side}
     </div>`,
   ]

@@ -28,7 +28,10 @@ export function Text({ of, name, label, isBare, more }) {
 
 /* A click selects the amount, so that typing replaces it. */
 export const Amount = ({ of, name, label, isBare, placeholder }) =>
-  html`<${Text} ...${{ of, name, label, isBare }} more=${{ inputmode: 'decimal', placeholder, onFocus: ({ target }) => target.select() }} />`
+  html`<${Text}
+    ...${{ of, name, label, isBare }}
+    more=${{ inputmode: 'decimal', placeholder, onFocus: ({ target }) => target.select() }}
+  />`
 
 export const Check = ({ label, isChecked, set, type = 'checkbox' }) => html`<label class="check-field">
   <input type=${type} checked=${isChecked} onChange=${({ target }) => set(target.checked)} />

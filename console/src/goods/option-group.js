@@ -1,11 +1,12 @@
 // Groups of options, such as sizes or toppings: how a catalog has them, and the fields that edit one.
 //
-// The options of one `option_group` exclude each other. Options without one are toppings, and their category groups them.
+// The options of one `option_group` exclude each other. Options without one are toppings, and their category groups
+// them.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { categoriesIn, categoryName } from './catalog-file.js'
 import { Amount, Check, Link, Mistake, Text } from './fields.js'
-import { YUAN_MISTAKE, bytesOf, categoryCells, isOption, readText, readYuan, withCells } from './rows.js'
+import { YUAN_MISTAKE, bytesOf, categoryCells, following, isOption, readText, readYuan, withCells } from './rows.js'
 
 const GROUP_MAX_BYTES = 64
 const NAME_MAX_BYTES = 200
@@ -32,18 +33,28 @@ export const optionsFor = (groups, category) =>
     .filter(({ cells }) => categoriesIn(cells.option_for ?? '').includes(category))
     .map(option => option.sku)
 
-const optionDraft = ({ sku, cells }) => ({ sku, name: cells.name ?? '', price: cells.price_yuan ?? '', mistakes: {} })
+/* An option that `isOwn` is for no category, although others of its group are: only articles that list it get it. */
+const optionDraft = ({ sku, cells }, group) => ({
+  sku,
+  name: cells.name ?? '',
+  price: cells.price_yuan ?? '',
+  isOwn: group?.categories.length > 0 && !cells.option_for,
+  mistakes: {},
+})
 
 /* What the fields edit. Without a group, it is a new one. */
 export const groupDraft = group => ({
   name: group?.name ?? '',
   isSingle: group?.isSingle ?? true,
   categories: [...(group?.categories ?? [])],
-  options: (group?.options ?? [{ cells: {} }, { cells: {} }]).map(optionDraft),
+  options: (group?.options ?? [{ cells: {} }, { cells: {} }]).map(option => optionDraft(option, group)),
   mistakes: {},
 })
 
 const filledOptions = draft => draft.options.filter(option => option.sku || (option.name + option.price).trim())
+
+const isAlike = (one, other) =>
+  readText(one.name) === readText(other.name) && Number(readYuan(one.price)) === Number(readYuan(other.price))
 
 /* Sets the draft's `mistakes`, and returns whether it has none. `otherNames` are those of the other groups. */
 export function checkGroup(draft, otherNames) {
@@ -57,8 +68,8 @@ export function checkGroup(draft, otherNames) {
     const text = readText(option.name)
     option.mistakes = {}
     if (!text || bytesOf(text) > NAME_MAX_BYTES) option.mistakes.name = t('请填写简短的名称。', 'Enter a short name.')
-    if (options.slice(0, i).some(other => readText(other.name) === text))
-      option.mistakes.name = t('名称重复。', 'Another option has this name.')
+    if (options.slice(0, i).some(other => isAlike(other, option)))
+      option.mistakes.name = t('名称和加价都与另一项相同。', 'Another option has this name and surcharge.')
     if (readYuan(option.price) === null) option.mistakes.price = YUAN_MISTAKE()
   }
   return [draft, ...options].every(part => Object.keys(part.mistakes).length === 0)
@@ -67,59 +78,138 @@ export function checkGroup(draft, otherNames) {
 /* Gives each new option its SKU, and returns the SKUs of all. */
 export const numberOptions = (draft, newSku) => filledOptions(draft).map(option => (option.sku ??= newSku()))
 
-/* The cells that the group's options get: those that are `changed`, and all of one that is `added`. Options of one group
- * may be for different categories, which stay unless the user edits them. A topping must be for some category, so it may
- * name its own. */
-function groupCells(draft, group, categories) {
+/* The cells of the category that an option of the group has, or null if a saved one keeps its own. */
+function newHome(draft, group, categories) {
   const name = readText(draft.name)
-  const { category, category_name: label, category_name_en: labelEn } = group?.options[0].cells ?? {}
   const keepsHome = group && (draft.isSingle || (!group.isSingle && name === group.name))
-  const home = keepsHome
-    ? { category, category_name: label, category_name_en: labelEn }
-    : categoryCells(categories, draft.isSingle ? t('做法', 'Options') : name)
-  const optionFor = { option_for: draft.categories.join(';') || (draft.isSingle ? '' : (home.category ?? name)) }
-  const keepsUse = group?.isSingle === draft.isSingle && String(draft.categories) === String(group.categories)
-  const always = { option_group: draft.isSingle ? name : '' }
-  return {
-    changed: { ...always, ...(!keepsHome && home), ...(!keepsUse && optionFor) },
-    added: { ...always, ...home, ...optionFor },
-  }
+  return keepsHome ? null : categoryCells(categories, draft.isSingle ? t('做法', 'Options') : name)
+}
+
+/* The options of one group may be for different categories. Each gains and loses those that the user has changed. A
+ * topping must be for some category, so it may name its own. */
+function optionFor(draft, group, option, { category, option_for: old = '' }) {
+  const has = categoriesIn(old)
+  const kept = has.filter(id => draft.categories.includes(id) || !group.categories.includes(id))
+  const gained = draft.categories.filter(id => !group?.categories.includes(id) || (has.length === 0 && !option.isOwn))
+  const ids = option.isOwn ? [] : [...kept, ...gained]
+  if (ids.length === 0) return draft.isSingle ? '' : (category ?? readText(draft.name))
+  return String(ids) === String(has) ? old : ids.join(';')
 }
 
 /* The rows of a checked and numbered draft. `group` is what it was, or undefined. */
 export function groupRows(draft, group, categories) {
-  const { changed, added } = groupCells(draft, group, categories)
-  return filledOptions(draft).flatMap(({ sku, name, price }) => {
-    const old = group?.options.find(option => option.sku === sku)
-    const own = { name: readText(name), price_yuan: readYuan(price, old?.cells.price_yuan) }
-    if (!old) return [withCells({ name: { sku }, cells: added }, own)]
-    const isRenamed = own.name !== old.cells.name
-    return old.rows.map((row, i) =>
-      withCells(row, { ...changed, ...(i === 0 ? own : isRenamed && { name: own.name }) }),
+  const home = newHome(draft, group, categories)
+  const inGroup = (option, row) =>
+    withCells(row, {
+      ...home,
+      option_group: draft.isSingle ? readText(draft.name) : '',
+      option_for: optionFor(draft, group, option, { ...row.cells, ...home }),
+    })
+  return filledOptions(draft).flatMap(option => {
+    const old = group?.options.find(({ sku }) => sku === option.sku)
+    const own = { name: readText(option.name), price_yuan: readYuan(option.price, old?.cells.price_yuan) }
+    const first = withCells(old?.rows[0] ?? { name: { sku: option.sku } }, {
+      category: (old ?? group?.options[0])?.cells.category,
+      ...own,
+    })
+    return [first, ...(old?.rows.slice(1) ?? []).map(row => following(row, old, first))].map(row =>
+      inGroup(option, row),
     )
   })
 }
 
+/* Returns `[before, after]`: the rows of the articles that list options of this group, and must follow its checked and
+ * numbered draft. They get its new order, and its new options if they have all its others. */
+export function listingRows(draft, group, { rows }) {
+  const [old, options] = [group?.options.map(option => option.sku) ?? [], filledOptions(draft)]
+  const skus = options.map(option => option.sku)
+  const isReordered = String(skus.filter(sku => old.includes(sku))) !== String(old.filter(sku => skus.includes(sku)))
+  const usual = options.filter(option => !option.isOwn).map(option => option.sku)
+  function follow(row) {
+    const listed = categoriesIn(row.cells.options)
+    const hasAll = usual.every(sku => listed.includes(sku) || !old.includes(sku))
+    const added = hasAll ? usual.filter(sku => !old.includes(sku)) : []
+    const at = listed.findIndex(sku => skus.includes(sku))
+    if (at < 0 || (!isReordered && added.length === 0)) return row
+    const ordered = skus.filter(sku => listed.includes(sku) || added.includes(sku))
+    return withCells(row, {
+      options: listed
+        .filter(sku => !skus.includes(sku))
+        .toSpliced(at, 0, ...ordered)
+        .join(';'),
+    })
+  }
+  const before = rows.filter(row => row.cells.options && follow(row) !== row)
+  return [before, before.map(follow)]
+}
+
 function OptionRow({ draft, option, at }) {
   const n = at + 1
+  const isTwin = draft.options.slice(0, at).some(other => other.name && readText(other.name) === readText(option.name))
+  const hasOwn = draft.isSingle && (option.isOwn || isTwin)
   const remove = () => draft.options.splice(at, 1)
   const preset = () => draft.options.unshift(...draft.options.splice(at, 1))
   return html`<div class="option-row">
-    <${Text} of=${option} name="name" label=${t(`第 ${n} 项名称`, `Name of option ${n}`)} isBare=${true} more=${{ placeholder: t('名称', 'Name') }} />
-    <${Amount} of=${option} name="price" label=${t(`第 ${n} 项加价（元）`, `Surcharge of option ${n} (yuan)`)} isBare=${true} placeholder=${t('加价', 'Surcharge')} />
+    <${Text}
+      of=${option}
+      name="name"
+      label=${t(`第 ${n} 项名称`, `Name of option ${n}`)}
+      isBare=${true}
+      more=${{ placeholder: t('名称', 'Name') }}
+    />
+    <${Amount}
+      of=${option}
+      name="price"
+      label=${t(`第 ${n} 项加价（元）`, `Surcharge of option ${n} (yuan)`)}
+      isBare=${true}
+      placeholder=${t('加价', 'Surcharge')}
+    />
     <span>
       ${draft.isSingle && at === 0 && html`<span class="tag">${t('默认', 'Preset')}</span>`}
-      ${draft.isSingle && at > 0 && html`<${Link} text=${t('设为默认', 'Preset')} label=${t(`设为默认：第 ${n} 项`, `Preset option ${n}`)} act=${preset} />`}
+      ${
+        at > 0 &&
+        hasOwn &&
+        html`<${Check}
+        label=${t('仅指定商品', 'Chosen articles only')}
+        isChecked=${option.isOwn}
+        set=${isOwn => (option.isOwn = isOwn)}
+      />`
+      }
+      ${
+        draft.isSingle &&
+        at > 0 &&
+        !hasOwn &&
+        html`<${Link}
+        text=${t('设为默认', 'Preset')}
+        label=${t(`设为默认：第 ${n} 项`, `Preset option ${n}`)}
+        act=${preset}
+      />`
+      }
     </span>
     <${Link} text=${t('删除', 'Remove')} label=${t(`删除第 ${n} 项`, `Remove option ${n}`)} act=${remove} />
   </div>`
 }
 
 export const GroupFields = ({ draft }) => html`<div class="group-fields">
-  <${Text} of=${draft} name="name" label=${t('组名', 'Name of the group')} more=${{ placeholder: t('如：杯型、温度、加料', 'Size, milk, toppings') }} />
+  <${Text}
+    of=${draft}
+    name="name"
+    label=${t('组名', 'Name of the group')}
+    more=${{ placeholder: t('如：杯型、温度、加料', 'Size, milk, toppings') }}
+  />
   <div class="checks">
-    <${Check} type="radio" label=${t('只能选一项', 'One choice')} isChecked=${draft.isSingle} set=${() => (draft.isSingle = true)} />
-    <${Check} type="radio" label=${t('可选多项（加料）', 'Any number (toppings)')} isChecked=${!draft.isSingle} set=${() => (draft.isSingle = false)} />
+    <${Check}
+      type="radio"
+      label=${t('只能选一项', 'One choice')}
+      isChecked=${draft.isSingle}
+      set=${() => (draft.isSingle = true)}
+    />
+    <${Check}
+      type="radio"
+      label=${t('可选多项（加料）', 'Any number (toppings)')}
+      isChecked=${!draft.isSingle}
+      set=${() => (draft.isSingle = false)}
+    />
   </div>
   ${draft.options.map((option, at) => html`<${OptionRow} ...${{ draft, option, at }} />`)}
   <${Mistake} text=${draft.mistakes.options} />

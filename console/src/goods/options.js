@@ -21,8 +21,8 @@ import { skuSource, soldCategories, submitLabel } from './article-form.js'
 import { optionInWords } from './article-parts.js'
 import { categoryName } from './catalog-file.js'
 import { Check, Link, showMistake } from './fields.js'
-import { GroupFields, checkGroup, groupDraft, groupRows, groupsIn, numberOptions } from './option-group.js'
-import { catalogChanges, catalogIn, rowChanges, withCells } from './rows.js'
+import { GroupFields, checkGroup, groupDraft, groupRows, groupsIn, listingRows, numberOptions } from './option-group.js'
+import { catalogChanges, catalogIn, namesCategory, rowChanges, withCells } from './rows.js'
 
 const show = query => go('/options', query)
 const listed = names => names.join(t('、', ', '))
@@ -33,7 +33,14 @@ function ForCategories({ draft, catalog }) {
     (draft.categories = [...draft.categories.filter(other => other !== id), ...(isChecked ? [id] : [])])
   return html`<fieldset class="checks">
     <legend>${t('适用分类', 'For these categories')}</legend>
-    ${ids.map(id => html`<${Check} key=${id} label=${categoryName(catalog.categories, id)} isChecked=${draft.categories.includes(id)} set=${toggle(id)} />`)}
+    ${ids.map(
+      id => html`<${Check}
+      key=${id}
+      label=${categoryName(catalog.categories, id)}
+      isChecked=${draft.categories.includes(id)}
+      set=${toggle(id)}
+    />`,
+    )}
     <small>${t('也可以在单个商品的“做法与加料”中勾选。', 'You can also choose them for one article, in its form.')}</small>
   </fieldset>`
 }
@@ -55,8 +62,8 @@ const GroupForm = {
       return reload()
     }
 
-    function propose(rows) {
-      const changes = catalogChanges(source, before, rows)
+    function propose(rows, [listing, following] = [[], []]) {
+      const changes = catalogChanges(source, [...before, ...listing], [...rows, ...following])
       return changes.length > 0
         ? askToChange({ changes, source, reason: t('修改做法', 'Change of options'), done })
         : done()
@@ -64,15 +71,10 @@ const GroupForm = {
 
     async function submit() {
       const others = groupsIn(catalog).filter(other => other.key !== group?.key)
-      if (
-        !checkGroup(
-          draft,
-          others.map(other => other.name),
-        )
-      )
-        return showMistake()
-      numberOptions(draft, await skuSource(catalog))
-      return propose(groupRows(draft, group, catalog.categories))
+      const otherNames = others.map(other => other.name)
+      if (!checkGroup(draft, otherNames)) return showMistake()
+      numberOptions(draft, await skuSource(draft.options.filter(option => !option.sku).length))
+      return propose(groupRows(draft, group, catalog.categories), listingRows(draft, group, catalog))
     }
 
     function attempt(act) {
@@ -123,8 +125,7 @@ function renameCategory(source, id, reload) {
     reason: t('修改分类名称', 'New name of a category'),
     async submit({ name, nameEn, reason }) {
       // One row that names a category is enough, so the approver sees one change and not hundreds.
-      const isNaming = (row, i) => i === 0 || row.cells.category_name || row.cells.category_name_en
-      const named = before.filter(isNaming)
+      const named = before.filter((row, i) => i === 0 || namesCategory(row))
       const changes = rowChanges(
         named,
         named.map(row => withCells(row, { category_name: name, category_name_en: nameEn })),

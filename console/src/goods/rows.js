@@ -39,8 +39,8 @@ export const withCells = ({ name, cells }, changed) => ({
 
 const catalogs = new WeakMap()
 
-/* The catalog of a published source: its `rows`, its `articles` by SKU, and its `categories` as catalogIndex() has them.
- * An article is `{sku, rows, cells}`. Its first row is the general one, if there is one, and has those cells. */
+/* The catalog of a published source: its `rows`, its `articles` by SKU, and its `categories` as catalogIndex() has
+ * them. An article is `{sku, rows, cells}`. Its first row is the general one, if there is one, and has those cells. */
 export function catalogIn(source) {
   if (catalogs.has(source)) return catalogs.get(source)
   const [rows, articles] = [readRows(catalogOf(source)), new Map()]
@@ -63,6 +63,16 @@ export function categoryCells(categories, typed) {
   const [id, names] = [...categories].find(([other]) => categoryName(categories, other) === typed) ?? [typed]
   const known = names ?? categories.get(id)
   return { category: id, category_name: known?.isNamed ? known.name : '', category_name_en: known?.nameEn ?? '' }
+}
+
+const OWN_CELLS = ['price_yuan', 'next_price_yuan', 'next_from', 'on_sale']
+
+/* A store's row is a whole one. It follows each change of the first row's cells that it shared, except for its own. */
+export function following(row, oldFirst, first) {
+  const shared = Object.keys({ ...oldFirst.cells, ...first.cells }).filter(
+    key => !OWN_CELLS.includes(key) && row.cells[key] === oldFirst.cells[key],
+  )
+  return withCells(row, Object.fromEntries(shared.map(key => [key, first.cells[key]])))
 }
 
 const cellChanges = (name, before, after) =>
@@ -96,23 +106,35 @@ function withoutOptions(row, gone) {
   return withCells(row, { options: listed.filter(sku => !gone.has(sku)).join(';') || '-' })
 }
 
-/* As rowChanges() for some rows of a source's catalog, with what follows from them: other articles lose the options that
- * are removed, the first member price brings the rule that applies it, and that rule ends with the last row. */
+export const namesCategory = ({ cells }) => Boolean(cells.category_name || cells.category_name_en)
+
+/* One row is enough to name a category. Returns a Map from each row that must take that over to the cells it gets. */
+function heirsOfNames(before, after, others) {
+  const categories = new Map(after.map(row => [keyOf(row), row.cells.category]))
+  const leaving = before.filter(row => namesCategory(row) && categories.get(keyOf(row)) !== row.cells.category)
+  const staying = Map.groupBy(leaving.length > 0 ? [...after, ...others] : [], row => row.cells.category)
+  const heirs = new Map()
+  for (const [category, [{ cells }]] of Map.groupBy(leaving, row => row.cells.category))
+    if (staying.get(category)?.every(row => !namesCategory(row)))
+      heirs.set(staying.get(category)[0], {
+        category_name: cells.category_name,
+        category_name_en: cells.category_name_en,
+      })
+  return heirs
+}
+
+/* As rowChanges() for some rows of a source's catalog, with what follows from them: other articles lose the options
+ * that are removed, categories keep their names, the first member price brings the rule that applies it, and that rule
+ * ends with the last row. */
 export function catalogChanges(source, before, after) {
   const { rows } = catalogIn(source)
   const [edited, staying] = [new Set(before.map(keyOf)), new Set(after.map(row => row.name.sku))]
   const gone = new Set(before.filter(row => isOption(row) && !staying.has(row.name.sku)).map(row => row.name.sku))
-  const others = gone.size > 0 ? rows.filter(row => row.cells.options && !edited.has(keyOf(row))) : []
-  const changes = [
-    ...rowChanges(
-      before,
-      after.map(row => withoutOptions(row, gone)),
-    ),
-    ...rowChanges(
-      others,
-      others.map(row => withoutOptions(row, gone)),
-    ),
-  ]
+  const unedited = rows.filter(row => !edited.has(keyOf(row)))
+  const heirs = heirsOfNames(before, after, unedited)
+  const settle = row => withoutOptions(heirs.has(row) ? withCells(row, heirs.get(row)) : row, gone)
+  const others = unedited.filter(row => settle(row) !== row)
+  const changes = [...rowChanges(before, after.map(settle)), ...rowChanges(others, others.map(settle))]
   const list = catalogName(source.file) ?? 'catalog.csv'
   const rules = (source.file.prices ?? []).filter(rule => rule.list === list)
   const rule = { id: newId('price'), name: '会员价', name_en: 'Member price', list }

@@ -80,8 +80,8 @@ export const whenRulesApply = () =>
     ? t('由另一位审批人批准后才下发到各门店。', 'They roll out to the stores after another user approves them.')
     : t('提交后立即下发到各门店，无须审批。', 'They roll out to the stores immediately. No approval is needed.')
 
-/* Has HQ try the changes, and opens the dialog that lists and proposes them. It throws HQ's refusal of the try. `source`
- * has the names of what they refer to, and done() follows their proposal. */
+/* Has HQ try the changes, and opens the dialog that lists and proposes them. It throws HQ's refusal of the try.
+ * `source` has the names of what they refer to, and done() follows their proposal. */
 export async function askToChange({ changes, source, reason: usualReason, done }) {
   if (changes.length === 0) return notify(t('还没有任何修改。', 'Nothing has changed yet.'))
   const body = await bodyOf(changes)

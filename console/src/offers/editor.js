@@ -1,6 +1,6 @@
-// The editor of one offer, of the articles, or of a whole rule file. It edits a copy of the file, which is never rebuilt
-// from the sentences. So a rule or key that no sentence covers is preserved. Only the editor of a whole file also shows
-// its text, and submits all of it. The others submit their changes.
+// The editor of one offer, of the articles, or of a whole rule file. It edits a copy of the file, which is never
+// rebuilt from the sentences. So a rule or key that no sentence covers is preserved. Only the editor of a whole file
+// also shows its text, and submits all of it. The others submit their changes.
 import {
   ElButton,
   ElRadioButton,
@@ -306,7 +306,13 @@ export const Editor = {
           leave=${leave}
           submit=${isSound && (() => submit(reason))}
         />
-        ${mine.imported && html`<${Imported} of=${mine.imported} effect=${t('提交后替换商品目录。', 'It replaces the catalog once you submit.')} />`}
+        ${
+          mine.imported &&
+          html`<${Imported}
+          of=${mine.imported}
+          effect=${t('提交后替换商品目录。', 'It replaces the catalog once you submit.')}
+        />`
+        }
         <div class="stack findings" aria-live="polite" aria-busy=${isBusy}>
           ${isTooLarge(rules()) ? html`<${TooLarge} />` : findings}
           ${unused.map(name => html`<${UnusedList} key=${name} name=${name} remove=${() => delete lists[name]} />`)}

@@ -343,7 +343,11 @@ const One = {
             return html`
               <a href="#/offers">${t('全部优惠', 'All offers')}</a>
               <a href="#/offers?history=1">${t('版本记录', 'All versions')}</a>
-              <button type="button" class="link" onClick=${() => save(`rules-${number || 'proposed'}.json`, source.text)}>
+              <button
+                type="button"
+                class="link"
+                onClick=${() => save(`rules-${number || 'proposed'}.json`, source.text)}
+              >
                 ${t('下载文件', 'Download file')}
               </button>
               ${
@@ -382,7 +386,14 @@ const One = {
           },
           default: ({ versions, version, number, proposal, source, before, earlier, rollout }) => html`
             ${!version && html`<${Checked} rules=${rules} source=${source} />`}
-            ${number > 0 && proposal?.state === 'waiting' && html`<${Overtaken} versions=${versions} at=${proposal.starts_at} />`}
+            ${
+              number > 0 &&
+              proposal?.state === 'waiting' &&
+              html`<${Overtaken}
+              versions=${versions}
+              at=${proposal.starts_at}
+            />`
+            }
             ${!number && html`<section class="card"><${ChangeFacts} of=${proposal} hasWarnings=${true} /></section>`}
             <div class="columns">
               <${Changes}

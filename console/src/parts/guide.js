@@ -29,11 +29,12 @@ const GUIDES = {
   'operator/settings': '/store-settings /users /log /doctor',
   'operator/upgrades': '/upgrades',
   'operator/users': '/approvals /security',
+  'owner/articles': '/articles /options',
   'owner/campaigns': '/campaigns /follow-ups',
   'owner/posters': '/brand /posters',
   'owner/region': '/stores',
   'owner/reports': '/reports',
-  'owner/rules': '/offers /articles',
+  'owner/rules': '/offers',
   'owner/segments': '/stages',
   'owner/stock': '/stock',
 }

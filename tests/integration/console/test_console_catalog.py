@@ -32,30 +32,34 @@ class Catalog(ConsoleCase):
         text = "商品资料\n名称（必填）,条码,销售价（必填）,会员价,库存量,毛利率\n黄瓜,0180001,{},12,5,61%\n虾片,0180002,{},,,35%\n"
         self.till("0101", "cards", card_no="6200555000018")
         self.visit("author1", "/articles")
-        self.page.click("Add or edit articles")
+        self.page.click("Import")
 
         export.write_text(text.format("十三", "8.005"), "gb18030")
-        self.page.upload("Import files…", export)
+        self.page.upload("Choose a spreadsheet…", export)
         for words in ("was not imported", "line 3, column 3", "line 4, column 3", "ignored: 毛利率"):
             self.page.see(words, ".imported")
         self.page.look("catalog-mistakes", phone=True)
         export.write_text(text.format("13", "8"), "gb18030")
-        self.page.upload("Import files…", export)
-        self.page.see("export.csv replaces the catalog", ".imported")
+        self.page.upload("Choose a spreadsheet…", export)
+        self.page.see("Added: 2.", ".imported")
         self.page.look("catalog-imported")
-        for language, button in (("zh", "下载商品目录"), ("en", "Download catalog")):
-            self.page.speak(language)
-            book = openpyxl.load_workbook(io.BytesIO(self.page.download(button)))
-            book.active["A3"] = "虾片 " + language
-            book.save(edited)
-            self.page.speak("en")
-            self.page.upload("Import files…", edited)
-            self.page.see("虾片 " + language, ".changes")
-            self.assertNotIn("ignored", self.page.text(".imported"))
-            self.assertEqual(book.active.column_dimensions["B"].number_format, "@")
-        self.page.settle()
         self.page.click("Submit…")
         self.page.submit()
+        for language, button in (("zh", "导出"), ("en", "Export")):
+            self.page.see("虾片", ".articles")
+            self.page.speak(language)
+            book = openpyxl.load_workbook(io.BytesIO(self.page.download(button)))
+            book.active["B3"] = "虾片 " + language
+            book.save(edited)
+            self.page.speak("en")
+            self.page.click("Import")
+            self.page.upload("Choose a spreadsheet…", edited)
+            self.page.see("Added: 0. Changed: 1. Removed: 0.", ".imported")
+            self.assertNotIn("ignored", self.page.text(".imported"))
+            self.assertEqual(book.active.column_dimensions["A"].number_format, "@")
+            self.page.click("Submit…")
+            self.page.submit()
+            self.page.see("虾片 " + language, ".articles")
 
         self.assertEqual(wait_until(lambda: self.articles().get("0180001")),
                          {"sku": "0180001", "name": "黄瓜", "price": 1300, "barcodes": ["0180001"], "stocked": True,
@@ -71,14 +75,18 @@ class Catalog(ConsoleCase):
         self.chain.tribctl("rules", "publish", str(folder / "goods.json"), "--reason", "test",
                            "--as", str(self.number("SELECT max(version) + 1 FROM trib.rule_set")))
         self.visit("author1", "/articles")
-        self.page.type("Find a name, SKU or barcode", "a9000,")
+        self.page.type("Name or barcode", "a9000")
         self.page.see("Article number 9000")
-        self.assertEqual(self.page.rows(), [["Article number 9000", "A9000", "c0", "¥1.50", "—", "All", "●On sale"]])
-        self.page.look("articles")
-        self.page.click("Add or edit articles")
+        self.assertEqual(self.page.rows(), [["Article number 9000\nc0", "¥1.50", "0", ""]])
+        self.page.click("Import")
+        self.page.upload("Choose a spreadsheet…", folder / "excel.csv")
+        self.page.see("Added: 0. Changed: 1. Removed: 0.", ".imported")
+        self.page.click("Submit…")
+        self.page.submit()
+        self.page.see("Published")
+        self.page.settle()
 
-        self.page.upload("Import files…", folder / "excel.csv")
-        self.page.see("Name 茉莉花茶", ".changes .changed")
+        self.page.click("Edit as a table")
         self.page.type("Find a name, code or line", "a9000,")
         self.page.type("Price (yuan), line 9002", "7.125")
         self.page.see("Line 9002 · Price (yuan): has more than two decimals", ".findings")
@@ -93,7 +101,7 @@ class Catalog(ConsoleCase):
         self.page.settle()
         self.page.look("offers-catalog")
         self.assertEqual(self.page.texts(".changes .changed .rule-label"),
-                         ["Article number 5 A5", "Article number 9000 A9000", "Counter"])
+                         ["Article number 9000 A9000", "Counter"])
         self.page.see("Cash rounding: Down to ¥1", ".changes")
         self.page.see("Order discount without approval: ¥2.50", ".changes")
         self.page.click("Submit…")

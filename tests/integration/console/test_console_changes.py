@@ -9,7 +9,6 @@ from harness import Chain, wait_until
 from rule_changes import CAFE, HEADINGS, Rules, price
 
 CATALOG = HEADINGS + "latte,拿铁,coffee,24,\nbread,面包,bakery,12,\n"
-PRICE = "售价（元）, 第 2 行"
 
 
 @pytest.mark.extended
@@ -39,19 +38,22 @@ class Changes(ConsoleCase):
         self.page.move(address)
         self.page.speak("zh")
 
-    def submit(self, listed):
+    def submit(self, listed, button="提交审批"):
         """The dialog lists just these changes."""
         self.page.settle()
-        self.page.click("提交…")
+        self.page.click(button)
         self.page.see(listed[0], ".change-form")
         self.assertEqual(self.page.texts(".change-form .change-list li"), listed)
         self.page.click("提交")
-        self.page._until_done(lambda: not self.page.texts(".change-form, .editor"), "the list")
+        self.page._until_done(lambda: not self.page.texts(".change-form, .editor, .object-form"), "the list")
+
+    def type_price(self, yuan):
+        self.page.click("拿铁", ".articles b")
+        self.page.type("售价（元）", yuan)
 
     def propose_price(self, yuan):
         self.open("author1", "/articles")
-        self.page.click("添加或修改商品")
-        self.page.type(PRICE, yuan)
+        self.type_price(yuan)
         self.submit([f"拿铁 ¥24 → ¥{yuan}"])
 
     def approve(self, words):
@@ -77,7 +79,7 @@ class Changes(ConsoleCase):
         page.pick_date("开始", "2099-02-06")
         page.look("offer-dates")
         page.speak("zh")
-        self.submit(["新增“充 ¥500 送 ¥200”：充 ¥500 送 ¥200 · 开始：2099-02-06"])
+        self.submit(["新增“充 ¥500 送 ¥200”：充 ¥500 送 ¥200 · 开始：2099-02-06"], "提交…")
         self.propose_price("26")
         page.see("待审批：拿铁 ¥24 → ¥26")
 
@@ -108,8 +110,7 @@ class Changes(ConsoleCase):
         self.assertIn("edit=1", page.driver.current_url)
         page.click("商品", ".menu a")
         page.click("放弃", ".el-message-box button")
-        page.click("添加或修改商品")
-        page.type(PRICE, "27")
+        self.type_price("27")
         self.submit(["拿铁 ¥24 → ¥27"])
         self.approve("拿铁 ¥24 → ¥27")
         self.wait_decided()
@@ -119,13 +120,14 @@ class Changes(ConsoleCase):
     def test_the_second_of_two_prices_names_the_first_to_its_author_and_to_the_approver(self):
         page = self.page
         self.propose_price("28")
-        page.click("添加或修改商品")
-        page.type(PRICE, "29")
+        self.type_price("29")
         self.approver.approve(self.author.propose(price("latte", "24", "25"))[1])
 
         page.settle()
-        page.click("提交…")
-        page.see("现在是 拿铁：¥25", ".el-message")
+        page.click("提交审批")
+        page.see("现在是 拿铁：¥25", ".object-form .danger")
+        page.click("取消")
+        page.click("放弃", ".el-message-box button")
         self.approve("拿铁 ¥24 → ¥28")
 
         page.see("现在是 拿铁：¥25", ".change-form .note")
@@ -136,8 +138,8 @@ class Changes(ConsoleCase):
         self.publish(CATALOG.replace(",24,", ",30,"), at="2099-03-01")
         page = self.page
         self.open("author1", "/articles")
-        page.click("添加或修改商品")
-        page.type(PRICE, "23")
+        page.click("批量编辑")
+        page.type("售价（元）, 第 2 行", "23")
         page.type("新售价（元）, 第 3 行", "13")
         page.type("调价日期, 第 3 行", "2098-01-01")
         page.settle()

@@ -105,7 +105,10 @@ ACTIONS = {
     "change_footer": Action(RULES, "POST rule-trials, POST rule-changes"),
     "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
     "download_catalog": Action(SEES_RULES, files={"catalog.xlsx": "SKU,Name,Category|编码,名称,类别"}),
-    "import_catalog": Action(RULES, "POST catalog-files"),
+    "import_catalog": Action(RULES, "POST catalog-files, POST rule-changes"),
+    "add_article": Action(RULES, "POST rule-changes, POST article-details, POST article-lookups,"
+                                 " POST article-numbers"),
+    "add_option_group": Action(RULES, "POST rule-changes"),
     "withdraw_rules": by_each(RULES, "POST proposals/*/reject"),
     "approve_rules": Action(APPROVES, "POST proposals/*/approve"),
     "reject_rules": Action(APPROVES, "POST proposals/*/reject"),
@@ -601,7 +604,7 @@ class Actions(RolesCase):
         self.assertEqual(self.newest_rules(), name)
 
     def change_footer(self):
-        self.begin("/articles", "Add or edit articles")
+        self.begin("/articles", "Edit as a table")
         self.type("Receipt footer", f"footer {next(self.numbers)}")
         self.page.settle()
         self.click("Submit…")
@@ -616,19 +619,40 @@ class Actions(RolesCase):
         self.discard_draft()
 
     def download_catalog(self):
-        self.begin("/articles", "Download catalog")
+        self.begin("/articles", "Export")
         self.expect_file()
 
     def import_catalog(self):
-        self.begin("/articles", "Add or edit articles")
-        self.page.upload(None, self.write("goods.csv", "Item,Price\nOolong,12\n"))
-        self.page.see("Oolong", ".changes .added")
-        self.discard_draft("Add or edit articles")
+        self.begin("/articles", "Import")
+        self.page.upload(self.words("Choose a spreadsheet…"),
+                         self.write("goods.csv", f"Item,Price\nOolong {next(self.numbers)},12\n"))
+        self.click("Submit…", ".object-form button:enabled")
+        self.submit()
+        self.assertIn("version", self.approve())
 
-    def discard_draft(self, then="New offer"):
+    def add_article(self):
+        name = f"Scone {next(self.numbers)}"
+        self.begin("/articles", "New article")
+        self.type("Name", name)
+        self.type("Description", "With raisins")
+        self.click("Submit for approval")
+        self.submit()
+        self.approve()
+        self.page.move("/articles")
+        self.page.see(name, ".articles")
+
+    def add_option_group(self):
+        self.begin("/options", "New group")
+        self.type("Name of the group", f"Size {next(self.numbers)}")
+        self.page.type(("Name of option 1", "第 1 项名称"), "Large")
+        self.click("Submit for approval")
+        self.submit()
+        self.assertIn("version", self.approve())
+
+    def discard_draft(self):
         self.click("Discard…")
         self.click("Discard", ".el-message-box button")
-        self.page.see(self.words(then)[0])
+        self.page.see(self.words("New offer")[0])
 
     def decide(self, address, button, state):
         """Decide the newest proposal."""

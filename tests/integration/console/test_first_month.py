@@ -233,7 +233,7 @@ class FirstMonth(unittest.TestCase):
     def add_articles(self):
         page = self.page
         self.open(OWNER, "/articles")
-        page.click("添加或修改商品")
+        page.click("批量编辑")
         for line, cells in enumerate(ARTICLES.values(), 2):
             page.click("添加商品")
             for label, text in zip(("名称", "类别", "售价（元）", "条码"), cells):

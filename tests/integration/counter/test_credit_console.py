@@ -72,21 +72,18 @@ class Credit(ConsoleCase):
     def test_the_counter_s_settings_have_fields(self):
         page = self.page
         self.visit("author1", "/articles")
-        page.click("Add or edit articles")
+        page.click("Edit as a table")
 
         page.type("Receipt footer", "See you")
         page.type("Scale labels", "21iiiiiaaaaac, 22IIIIIWWWWWC")
         page.type("Unit, line 2", "次")
         page.driver.find_element("css selector", ".cell-option_for option[value=hair]").click()
-        page.click("Rename categories", "summary")
-        page.type("English name, hair", "Salon\t")
         page.settle()
         page.look("articles-editor")
         page.click("Submit…")
         page.submit()
 
         catalog = wait_until(lambda: "footer" in (found := self.chain.till("0101", "GET", "/v1/catalog")[2]) and found)
-        self.assertEqual((catalog["footer"], catalog["names"]["category"]),
-                         ("See you", {"hair": {"zh": "hair", "en": "Salon"}}))
+        self.assertEqual(catalog["footer"], "See you")
         self.assertEqual((catalog["scale_codes"], catalog["articles"][0]["unit"], catalog["articles"][0]["option_for"]),
                          (["21IIIIIAAAAAC", "22IIIIIWWWWWC"], "次", ["hair"]))
