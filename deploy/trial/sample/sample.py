@@ -153,6 +153,7 @@ class SampleChain(FakeTimeChain):
         staff.set_up()
         staff.add_employees()
         staff.publish(company.first_rules(self.first_day, self.days), ("The first offers", "首批优惠规则"))
+        staff.add_pictures()
         staff.import_cards()
         events.marketing.record_consents()
         agenda, day = events.agenda(), self.trade.opening_day

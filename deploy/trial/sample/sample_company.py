@@ -3,8 +3,12 @@
 A text is a pair (English, Chinese). Stores, regions, articles and offers get both names, and have codes as a real
 chain's do. The books keep only one text of everything else, so the locale chooses it."""
 
+import base64
 import collections
+import csv
 import datetime
+import io
+import pathlib
 
 from text import tr
 
@@ -79,7 +83,21 @@ CATALOGUE = (
     Article(COFFEE_BEANS, ("Coffee beans", "咖啡豆"), RETAIL, 8800, 1),
     Article(COOKIE_TIN, ("Cookie tin", "曲奇礼盒"), RETAIL, 6800, 1),
 )
-LESS_ICE, OAT_MILK, LOOSE_COOKIES = "100801", "100811", "100451"
+LARGE, LESS_ICE, OAT_MILK, LOOSE_COOKIES = "100822", "100801", "100811", "100451"
+SIZE, ICE, SUGAR, DRINKS = ("Size", "杯型"), ("Temperature", "温度"), ("Sugar", "甜度"), f"{COFFEE};{TEA}"
+# (SKU, name, surcharge, group, categories). The first option of a group is its preset, and a topping has no group.
+CHOICES = (
+    ("100821", ("Regular", "中杯"), 0, SIZE, DRINKS), (LARGE, ("Large", "大杯"), 300, SIZE, DRINKS),
+    ("100803", ("Hot", "热"), 0, ICE, DRINKS), ("100804", ("Iced", "冰"), 0, ICE, DRINKS),
+    (LESS_ICE, ("Less ice", "少冰"), 0, ICE, DRINKS),
+    ("100805", ("Normal sugar", "标准糖"), 0, SUGAR, TEA), ("100802", ("Less sugar", "三分糖"), 0, SUGAR, TEA),
+    (OAT_MILK, ("Oat milk", "换燕麦奶"), 300, None, COFFEE), ("100812", ("Coconut jelly", "椰果"), 200, None, TEA),
+)
+# Lemon tea is never hot, and the house coffee has no options.
+OWN_OPTIONS = {"100326": f"100821;{LARGE};100804;{LESS_ICE};100805;100802;100812", "100240": "-"}
+DESCRIPTIONS = {LATTE: ("Double espresso with fresh milk", "双份浓缩，配当日鲜奶"),
+                "100304": ("Longjing tea from the West Lake", "西湖龙井现泡"),
+                "100402": ("Baked every morning", "每天清晨现烤"), "100512": ("8 inches, serves six", "8 寸，约六人份")}
 HOUSE_COFFEE = "100240"  # a monthly membership includes it
 COOKIES_LABEL = "261000103360003508"  # 350 g of the loose cookies, whose number in the scale is 10001
 PRIZE, PRIZE_POINTS = "100722", 600
@@ -123,25 +141,34 @@ def barcode(n):
 
 def catalog_file():
     """The text of the catalog. Only the station sells mugs, and cakes to order have no price."""
-    def row(sku, name, category, price, code="", points="", stores="", unit="", option_for=""):
+    def row(sku, name, category, price, code="", points="", stores="", unit="", option_for="", group=None):
         is_stocked = category == RETAIL
         yuan, cost = (f"{price * percent / 1e4:.2f}" if price else "" for percent in (100, COST_PERCENT[category]))
         return ",".join((sku, name[1], name[0], category, *reversed(CATEGORIES[category]), yuan, code,
-                         "yes" * is_stocked, str(points), cost, stores, str(MIN_STOCK) * is_stocked, unit, option_for))
+                         "yes" * is_stocked, str(points), cost, stores, str(MIN_STOCK) * is_stocked, unit, option_for,
+                         tr(*group) if group else "", OWN_OPTIONS.get(sku, "")))
 
     rows = [row(a.sku, a.name, a.category, a.price, barcode(n)) for n, a in enumerate(CATALOGUE, 1)]
     return "\n".join(("sku,name,name_en,category,category_name,category_name_en,price_yuan,barcodes,stocked,points,"
-                      "cost_yuan,stores,min_stock,unit,option_for", *rows,
+                      "cost_yuan,stores,min_stock,unit,option_for,option_group,options", *rows,
                       row(PRIZE, ("Canvas bag", "帆布袋"), RETAIL, 2900, barcode(len(rows) + 1), PRIZE_POINTS),
                       row(HOUSE_COFFEE, ("House coffee", "每日咖啡"), COFFEE, 300),
                       row("100590", ("Cake to order", "定制蛋糕"), CAKE, None),
                       row(LOOSE_COOKIES, ("Loose cookies", "散装曲奇"), BREAD, 9600, "10001", unit="kg"),
-                      row(LESS_ICE, ("Less ice", "少冰"), OPTIONS, 0, option_for=f"{COFFEE};{TEA}"),
-                      row("100802", ("Less sugar", "三分糖"), OPTIONS, 0, option_for=TEA),
-                      row(OAT_MILK, ("Oat milk", "换燕麦奶"), OPTIONS, 300, option_for=COFFEE),
-                      row("100812", ("Coconut jelly", "椰果"), OPTIONS, 200, option_for=TEA),
+                      *(row(sku, name, OPTIONS, price, option_for=categories, group=group)
+                        for sku, name, price, group, categories in CHOICES),
                       row(TRAVEL_MUG, ("Travel mug", "随行杯"), RETAIL, 5900, barcode(len(rows) + 2), stores="0103"),
                       ""))
+
+
+def article_details():
+    """The body of POST /v1/article-details for each article that is no option. Its picture has its English name."""
+    for row in csv.DictReader(io.StringIO(catalog_file())):
+        if row["category"] != OPTIONS:
+            path = pathlib.Path(__file__).with_name("pictures") / (row["name_en"].lower().replace(" ", "-") + ".jpg")
+            jpeg = base64.b64encode(path.read_bytes()).decode()
+            yield {"sku": row["sku"], "small": jpeg, "large": jpeg,
+                   "description": tr(*DESCRIPTIONS.get(row["sku"], ("", "")))}
 
 
 def stocked_skus(code):

@@ -279,7 +279,8 @@ class Events:
 
     def sell_options_and_weights(self):
         """The counter sells a latte with options, and cookies by a label and by a typed weight."""
-        latte = [{"sku": sku, "qty": 1000} for sku in (company.LATTE, company.LESS_ICE, company.OAT_MILK)]
+        latte = [{"sku": sku, "qty": 1000}
+                 for sku in (company.LATTE, company.LARGE, company.LESS_ICE, company.OAT_MILK)]
         cookies = [{"label": company.COOKIES_LABEL}, {"sku": company.LOOSE_COOKIES, "qty": 225}]
         self.counter.sign_in()
         self.counter.sell(self.regular, latte + cookies, "wechat")

@@ -12,7 +12,7 @@ import sample_company as company
 from sample_company import ENTITIES, STORE_OF, STORES
 from sample_till import CHANNELS, Till, fee_of
 from text import ChainError, tr
-from web import wait_until
+from web import call, wait_until
 
 FINANCE, APPROVER, AUTHOR, SUPPORT = "finance1", "approver1", "author1", "support1"
 OPEN_ITEMS, PROPOSED = 5, 6  # exit statuses of tribctl
@@ -84,6 +84,13 @@ class Staff:
         wait_for(lambda: all((self.chain.health(store) or {}).get("rules_version") == answer["version"]
                              for store in self.chain.stores()),
                  "not all stores have the new rules", "仍有门店未收到新规则")
+
+    def add_pictures(self):
+        for body in company.article_details():
+            status, _, answer = call(f"{self.chain.hq()['url']}/v1/article-details", "POST", self.tokens[AUTHOR], body,
+                                     timeout=60)
+            if status != 200:
+                raise ChainError(f"picture: {answer}")
 
     def import_cards(self):
         """Import the old system's cards, and the packages of some. Its exports stay in the chain's folder."""
