@@ -22,9 +22,7 @@ crm_gateways = files(
 )
 crm_gateways_need = [common_client, dependency('expat')]
 
-crm_offers = files('io/offers/offer_rules.c', 'io/offers/offer_words.c')
-
-crm_sources = crm_offers + crm_providers + crm_gateways + files(
+crm_sources = crm_providers + crm_gateways + files(
   'io/api/api.c',
   'io/api/appointments.c',
   'io/api/bills.c',

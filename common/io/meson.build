@@ -88,6 +88,8 @@ common_io_sources = files(
   'rules/catalog_rows.c',
   'rules/catalog_table.c',
   'rules/json_position.c',
+  'rules/offer_rules.c',
+  'rules/offer_words.c',
   'rules/price_list.c',
   'rules/pricer.c',
   'rules/receipt.c',

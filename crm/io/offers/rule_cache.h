@@ -3,7 +3,7 @@
 #define TRIB_CRM_RULE_CACHE_H
 
 #include "crm/io/crmd.h"
-#include "crm/io/offers/offer_rules.h"
+#include "common/io/rules/offer_rules.h"
 
 /* Call `done` once the cache has this version of the rules, or cannot get it soon. That may be at once. */
 void rule_cache_require(struct crmd *d, int64_t version, void (*done)(void *ctx), void *ctx);

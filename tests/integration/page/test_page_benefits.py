@@ -1,6 +1,6 @@
 """The member's page says what tiers, coupons, points and top-ups give, and a store's till then gives just that.
 
-tests/unit/crm/test_offer_words.c has the words of each kind of rule and condition."""
+tests/unit/common/io/test_offer_words.c has the words of each kind of rule and condition."""
 
 import json
 import pathlib

@@ -12,7 +12,3 @@ executable('call-gateway', 'call_gateway.c', crm_gateways, crm_providers, depend
 test('renewal',
   executable('test_renewal', 'test_renewal.c', link_with: crm_core_lib, dependencies: [common_core, cmocka]),
   suite: 'unit', protocol: 'tap', env: test_env)
-
-test('offer_words',
-  executable('test_offer_words', 'test_offer_words.c', crm_offers, dependencies: [common_call, cmocka]),
-  suite: 'unit', protocol: 'tap', env: test_env)

@@ -2,7 +2,7 @@
 #ifndef TRIB_CRM_PAGE_OFFERS_H
 #define TRIB_CRM_PAGE_OFFERS_H
 
-#include "crm/io/offers/offer_words.h"
+#include "common/io/rules/offer_words.h"
 #include "crm/io/page/common/request.h"
 
 /* A step that must come before all other functions here. It needs no session, and leaves `kept` and `text` alone. */

@@ -28,6 +28,7 @@ foreach name : [
   'payload',
   'member_code',
   'metrics',
+  'offer_words',
   'rule_changes',
   'rules_json',
   'sandbox',

@@ -2,10 +2,10 @@
  *
  * The words of a rule name each of its conditions and limits that the reader does not meet already. A long list is
  * shortened, and then says so. */
-#ifndef TRIB_CRM_OFFER_WORDS_H
-#define TRIB_CRM_OFFER_WORDS_H
+#ifndef TRIB_IO_OFFER_WORDS_H
+#define TRIB_IO_OFFER_WORDS_H
 
-#include "crm/io/offers/offer_rules.h"
+#include "common/io/rules/offer_rules.h"
 
 struct offer_words {
 	const char *name; /* borrowed from the rules. Without one: "Coupon", or "" */

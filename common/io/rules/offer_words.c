@@ -1,4 +1,4 @@
-#include "crm/io/offers/offer_words.h"
+#include "common/io/rules/offer_words.h"
 
 #include <stdarg.h>
 #include <string.h>

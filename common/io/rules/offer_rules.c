@@ -1,4 +1,4 @@
-#include "crm/io/offers/offer_rules.h"
+#include "common/io/rules/offer_rules.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* Decides which offers of a rule set a member can get. Reads neither a clock nor the database. */
-#ifndef TRIB_CRM_OFFER_RULES_H
-#define TRIB_CRM_OFFER_RULES_H
+#ifndef TRIB_IO_OFFER_RULES_H
+#define TRIB_IO_OFFER_RULES_H
 
 #include "common/core/till/catalog.h"
 #include "common/io/rules/rule_file.h"

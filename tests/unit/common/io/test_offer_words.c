@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "crm/io/offers/offer_words.h"
+#include "common/io/rules/offer_words.h"
 
 #define FIVE "'type': 'fixed', 'value': 500"
 #define LADDER "'steps': [{'paid': 50000, 'bonus': 6000}]"
