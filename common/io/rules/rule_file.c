@@ -73,6 +73,10 @@ static void read_tier(struct rule_file_reader *f, struct body_scope *s, const ch
 	trib__v1__tier__init(t);
 	t->name = compile_text(c, name);
 	t->display_name = compile_text(c, rule_file_name(&f->owned->file, "tier", name, true));
+	for (size_t i = 0; i < c->set->n_tiers && !c->full; i++) {
+		if (strcmp(c->set->tiers[i]->display_name, t->display_name) == 0)
+			compile_fail(s, "name", "another tier has this name already");
+	}
 	t->reach = read_tier_bound(f, s, "reach");
 	t->keep = read_tier_bound(f, s, "keep");
 	t->days = (int32_t)body_int(s, "days", BODY_OPTIONAL, 1, RULE_DAYS_MAX, 0);
