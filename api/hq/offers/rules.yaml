@@ -177,6 +177,14 @@ paths:
                   description: As `tribctl rules price` reads it; its returns are not priced.
                   x-checked-by: receipt_read
                 day: {type: string, format: date, description: Price the booked receipts of this business day anew.}
+                describe:
+                  type: object
+                  description: Put this rule into the words that members see.
+                  required: [section, id]
+                  properties:
+                    section: {type: string, maxLength: 64, description: Its key in the file.}
+                    id: {type: string, maxLength: 200, description: Or that key again for `points_pay`.}
+                  additionalProperties: false
               additionalProperties: false
       responses:
         '200':
@@ -195,6 +203,13 @@ paths:
                     type: array
                     items: {$ref: '#/components/schemas/TopUpOverlap'}
                     description: Not with `receipt`.
+                  words:
+                    type: object
+                    description: For `describe`, if that is a price, a promotion, a rule for points or a top-up bonus.
+                    required: [phrase, terms]
+                    properties:
+                      phrase: {$ref: '#/components/schemas/Text'}
+                      terms: {$ref: '#/components/schemas/Text'}
                   quote: {type: object, description: As `tribctl rules price -o json` prints it.}
                   costs:
                     type: object
@@ -382,10 +397,11 @@ components:
           type: array
           items:
             type: object
-            required: [paid, bonus, points, rules]
+            required: [paid, bonus, bonus_without, points, rules]
             properties:
               paid: {type: integer, description: 'In fen, as the bonus.'}
               bonus: {type: integer}
+              bonus_without: {type: integer, description: What the other rules alone would give.}
               points: {type: integer}
               rules: {type: array, items: {type: string}, description: Those that apply.}
 

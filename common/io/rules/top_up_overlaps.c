@@ -70,7 +70,29 @@ static void group_init(struct group *g, const struct rule_file *f, size_t i, int
 	g->set.n_top_ups = n;
 }
 
-static json_t *steps_json(const struct group *g)
+/* What the group's other rules give a top-up. */
+static int64_t bonus_without(const struct group *g, const char *id, Trib__V1__TopUp body)
+{
+	_Alignas(16) uint8_t memory[GROUP_MAX * 256];
+	Trib__V1__TopUpRule *others[GROUP_MAX];
+	Trib__V1__RuleSet set = g->set;
+	struct bonuses sum;
+	struct arena a;
+
+	set.top_ups = others;
+	set.n_top_ups = 0;
+	for (size_t i = 0; i < g->set.n_top_ups; i++) {
+		if (g->list[i]->id != id)
+			others[set.n_top_ups++] = g->list[i];
+	}
+	arena_init(&a, memory, sizeof(memory));
+	body.n_gives = 0;
+	return bonuses_collect(&(struct till_context){ .rules = &set }, &a, &body, &sum) < 0 ?
+		       0 :
+		       sum.bonus;
+}
+
+static json_t *steps_json(const struct group *g, const char *id)
 {
 	static char type[] = "default";
 	const struct till_context t = { .rules = &g->set };
@@ -93,8 +115,9 @@ static json_t *steps_json(const struct group *g)
 		for (size_t i = 0; i < body.n_gives; i++)
 			(void)json_array_append_new(rules, json_string(body.gives[i]->rule));
 		(void)json_array_append_new(
-			steps, json_pack("{s:I, s:I, s:I, s:o}", "paid", (json_int_t)body.paid,
-					 "bonus", (json_int_t)sum.bonus, "points",
+			steps, json_pack("{s:I, s:I, s:I, s:I, s:o}", "paid", (json_int_t)body.paid,
+					 "bonus", (json_int_t)sum.bonus, "bonus_without",
+					 (json_int_t)bonus_without(g, id, body), "points",
 					 (json_int_t)sum.points, "rules", rules));
 	}
 	return steps;
@@ -120,7 +143,7 @@ json_t *top_up_overlaps_json(const struct rule_file *f, int64_t now_s)
 				(void)json_array_append_new(others, json_string(g.rules[k].id));
 		(void)json_array_insert_new(all, 0,
 					    json_pack("{s:s, s:o, s:o}", "rule", rule->id, "meets",
-						      others, "steps", steps_json(&g)));
+						      others, "steps", steps_json(&g, rule->id)));
 	}
 	return all;
 }

@@ -15,6 +15,8 @@
 
 #include "common/io/background.h"
 #include "common/io/date.h"
+#include "common/io/json_text.h"
+#include "common/io/rules/offer_words.h"
 #include "common/io/rules/pricer.h"
 #include "common/io/rules/rule_findings.h"
 #include "common/io/rules/rule_trial.h"
@@ -34,7 +36,7 @@
 
 struct rule_draft {
 	struct call *call; /* owns the draft */
-	json_t *text, *lists, *receipt; /* of the body; the last two may be NULL */
+	json_t *text, *lists, *receipt, *describe; /* of the body; all but the first may be NULL */
 	const char *day; /* of the body, or NULL */
 	bool is_to_store;
 	int64_t today_s; /* when the day began, in store time */
@@ -176,6 +178,45 @@ static int add_part(void *parts, const uint8_t *part, size_t len)
 	return 0;
 }
 
+static const struct rule_def *find_def(const struct rule_file *f, const json_t *wanted)
+{
+	const char *section = json_text(wanted, "section"), *id = json_text(wanted, "id");
+
+	if (strcmp(section, "tiers") == 0 || strcmp(section, "account_types") == 0)
+		return NULL; /* their ids may be those of rules too */
+	for (size_t i = 0; i < f->n_defs + f->set->n_top_ups; i++) {
+		const struct rule_def *def = i < f->n_defs ? &f->defs[i] :
+							     &f->top_up_defs[i - f->n_defs];
+
+		if (strcmp(def->kind == RULE_POINTS_PAY ? "points_pay" : def->id, id) == 0)
+			return def;
+	}
+	return NULL;
+}
+
+/* As a member without a tier reads it today. */
+static void describe(struct rule_draft *d)
+{
+	const struct rule_def *def = find_def(d->file, d->describe);
+	struct offer_reader reader = { .rules = &(struct offer_rules){ .file = d->file },
+				       .account_type = "default",
+				       .store = "",
+				       .now_s = d->today_s };
+	struct offer_words zh, en;
+
+	if (def == NULL)
+		return;
+	reader.stores = json_loads(pg_text(d->rows, 0, 1), 0, NULL);
+	offer_describe(&reader, def, &zh);
+	reader.is_english = true;
+	offer_describe(&reader, def, &en);
+	json_decref(reader.stores);
+	(void)json_object_set_new(d->answer, "words",
+				  json_pack("{s:{s:s, s:s}, s:{s:s, s:s}}", "phrase", "zh",
+					    zh.phrase, "en", en.phrase, "terms", "zh", zh.terms,
+					    "en", en.terms));
+}
+
 /* What follows the reading. ERR_FULL. */
 static int use_file(struct rule_draft *d)
 {
@@ -190,6 +231,8 @@ static int use_file(struct rule_draft *d)
 	if (json_object_set_new(d->answer, "findings", findings) != 0 ||
 	    rule_findings(d->file, PRICING_WHOLE, add_finding, findings) < 0)
 		return ERR_FULL;
+	if (d->describe != NULL)
+		describe(d);
 	if (d->receipt != NULL)
 		quote(d);
 	else
@@ -378,6 +421,7 @@ static void begin(struct call *c, bool is_to_store)
 	d->text = call_json(c, "file");
 	d->lists = call_json(c, "lists");
 	d->receipt = call_json(c, "receipt");
+	d->describe = call_json(c, "describe");
 	d->day = call_text(c, "day");
 	d->is_to_store = is_to_store;
 	d->today_s = hq_today() * INT64_C(86400);
