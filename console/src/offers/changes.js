@@ -18,7 +18,7 @@ const STATUSES = {
 }
 
 /* `term` says when the rule's version is in force: `{from, isOver}`. Tiers and card types have no dates. */
-export function RuleStatus({ section, rule, term }) {
+function RuleStatus({ section, rule, term }) {
   if (!term || section.isType) return null
   const [mark, words] = STATUSES[term.isOver ? 'ended' : statusOf(rule, term.from)]()
   return html`<${State} of=${mark} as=${words} />`

@@ -65,6 +65,8 @@ export function addRule(file, section, model) {
     return section.key
   }
   if ('tier' in rule) rule.tier = tiersOf({ file }).ids().at(-1) ?? ''
+  const names = rulesOf(file, section).map(other => other.name)
+  for (let n = 2; section.isType && names.includes(rule.name); n++) rule.name = `${model.name} ${n}`
   const added = {
     id: newId(section.key.replace(/s$/, '').replace('_', '-')),
     name: defaultName(section, rule),

@@ -1,36 +1,25 @@
-// The editor of one offer, of the articles, or of a whole rule file. It edits a copy of the file, which is never
-// rebuilt from the sentences. So a rule or key that no sentence covers is preserved. Only the editor of a whole file
-// also shows its text, and submits all of it. The others submit their changes.
-import {
-  ElButton,
-  ElRadioButton,
-  ElRadioGroup,
-  computed,
-  html,
-  onMounted,
-  onUnmounted,
-  ref,
-  toRaw,
-} from '../libraries.js'
+// The editor of many rules or articles at once. It edits a copy of the file, which is never rebuilt from the sentences.
+// So a rule or key that no sentence covers is preserved. Only the editor of a whole file also shows its text, and
+// submits all of it. The others submit their changes.
+import { ElButton, ElRadioButton, ElRadioGroup, html, ref, toRaw } from '../libraries.js'
 import { decode } from '../csv.js'
 import { t } from '../language.js'
 import { post } from '../api.js'
 import { openForm } from '../parts/form.js'
-import { askBeforeLeaving, confirmDiscard } from '../parts/leaving.js'
+import { confirmDiscard } from '../parts/leaving.js'
 import { notify, notifyError } from '../parts/notify.js'
-import { go } from '../route.js'
 import { Catalog, setCatalog } from '../goods/catalog.js'
-import { catalogName, catalogOf, isPriceList, piecesOf } from '../goods/catalog-file.js'
+import { catalogName, catalogOf, isPriceList } from '../goods/catalog-file.js'
 import { Imported, convertCatalog } from '../goods/catalog-sheet.js'
+import { AllRules } from './all-rules.js'
 import { askToChange, changesBetween, whenRulesApply } from './change-list.js'
 import { Changes } from './changes.js'
-import { draft, findRule, fitted, isEdited, isTooLarge, setText, updateDefaultNames, writeText } from './draft.js'
+import { draft, fitted, isEdited, isTooLarge, setText, writeText } from './draft.js'
+import { useDraft } from './editing.js'
 import { Sentence, field, say } from './fields.js'
-import { showHistory } from './history.js'
 import { Overlaps } from './overlaps.js'
-import { AllRules, Rule } from './rule-form.js'
-import { idOf, labelOf, rulesOf, sections, statusOf } from './sentences.js'
-import { parse, save } from './source.js'
+import { rulesOf } from './sentences.js'
+import { save } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
 
 const minuteOf = time => (time ? (time.replace('T', ' ') + ' 00:00').slice(0, 16) : '')
@@ -79,16 +68,6 @@ async function open({ target }) {
   target.value = ''
 }
 
-/* HQ has the catalog with which the draft began, so only the changed lines are sent. */
-const sentLists = computed(() => {
-  if (!draft.value) return {}
-  const { file, lists, source } = draft.value,
-    name = catalogName(file)
-  return lists[name] && source.stored[name] ? { ...lists, [name]: piecesOf(lists[name], source.stored[name]) } : lists
-})
-
-const bodyOf = ({ text, source }) => ({ file: text, lists: sentLists.value, ...source.from })
-
 const REFUSALS = {
   version: {
     zh: '在您编辑期间，同事或您的另一个页面发布了新版本。请先下载文件或商品目录，放弃草稿，再从最新版本开始编辑。',
@@ -115,32 +94,25 @@ async function postRules({ file, newest, at }, body, check, reason) {
   })
 }
 
-async function propose(check, reason) {
-  const answer = await postRules(draft.value, bodyOf(draft.value), check, reason)
+async function propose({ mine, body, close }, check, reason) {
+  const answer = await postRules(mine, body(), check, reason)
   notify(
     answer.id
       ? t('申请已提交，等待审批。', 'Submitted for approval.')
       : t('已发布，正在下发。', 'Published. Rolling out to the stores.'),
   )
-  draft.value = null
-  go('/offers', answer.id ? { proposal: answer.id } : { version: answer.version })
+  close('/offers', answer.id ? { proposal: answer.id } : { version: answer.version })
 }
 
-const askToPropose = (check, reason) =>
+const askToPropose = (editing, check) =>
   openForm({
     title: () => t('提交修改', 'Submit the changes'),
-    reason,
     effect: whenRulesApply,
     submit: ({ reason }) =>
-      propose(check, reason).catch(error =>
+      propose(editing, check, reason).catch(error =>
         Promise.reject(REFUSALS[error.param] ? { message: REFUSALS[error.param] } : error),
       ),
   })
-
-function close(path) {
-  draft.value = null
-  go(path)
-}
 
 const Head = ({ title, mayImport, text, leave, submit }) => html`<header class="page-head">
   <h1>${title}</h1>
@@ -180,9 +152,6 @@ const Later = ({ at }) => html`<p class="note warning">
   )}
 </p>`
 
-const Ending = () =>
-  html`<p class="note warning">${t('提交后，这项优惠才会结束。', 'This offer ends only after you submit.')}</p>`
-
 const UnusedList = ({ name, remove }) => html`<p class="note danger">
   ${t(`没有规则使用价目表“${name}”，请核对文件名。`, `No rule uses the price list “${name}”. Check its name. `)}
   <button type="button" class="link" onClick=${remove}>${t('移除此价目表', 'Remove it')}</button>
@@ -212,48 +181,25 @@ const Views = ({ isText, hasForm, choose }) => html`<${ElRadioGroup}
   }}
 <//>`
 
-function HistoryLink({ section, rule }) {
-  const object = section.isSingle ? { setting: section.key } : { section: section.key, id: idOf(section, rule) }
-  return html`<button type="button" class="link" onClick=${() => showHistory(labelOf(section, rule), object)}>
-    ${t('修改记录', 'History')}
-  </button>`
-}
-
-/* With `section`, a key of the file, it shows only the `rule` with that id. With `isCatalog`, it shows the articles. */
+/* With `isCatalog`, it shows the articles. Otherwise `open` is as for AllRules. */
 export const Editor = {
-  props: ['section', 'rule', 'isCatalog'],
+  props: ['open', 'isCatalog'],
   setup(props) {
-    const mine = draft.value
+    const editing = useDraft()
+    const { mine, edited, body: rules, rewrite, close } = editing
     const view = ref('form')
-    const form = ref(null)
     const chooseView = to => (view.value = to)
-    const rules = () => bodyOf(mine)
     const check = keepTrying(rules)
-    const parsed = computed(() => parse(mine.text)) // a copy that Vue does not watch, for all that only reads
-    const edited = computed(() => ({ file: parsed.value, lists: { ...mine.source.lists, ...mine.lists } }))
     const listPath = props.isCatalog ? '/articles' : '/offers'
-    const hasChanges = () => draft.value === mine && isEdited(mine)
-    askBeforeLeaving(hasChanges)
-    onUnmounted(() => {
-      if (draft.value === mine) draft.value = null
-    })
-    onMounted(() => props.section && form.value.querySelector('.sentence input')?.select())
-
-    /* The text is regenerated only after a change in a field, so text that the user typed keeps its layout. This
-     * runs after each event of the fields, because watching thousands of rules would make typing slow. */
-    function rewrite() {
-      if (!mine.file || JSON.stringify(toRaw(mine.file)) === JSON.stringify(parsed.value)) return
-      updateDefaultNames(mine.file, parsed.value)
-      writeText()
-    }
 
     async function leave() {
-      if (!hasChanges() || (await confirmDiscard())) close(listPath)
+      if (!isEdited(mine) || (await confirmDiscard())) close(listPath)
     }
 
-    function submit(reason) {
-      if (mine.isFile) return askToPropose(check.answer, reason)
+    function submit() {
+      if (mine.isFile) return askToPropose(editing, check.answer)
       const changes = changesBetween(mine.before, edited.value)
+      const reason = props.isCatalog ? t('修改商品', 'Changes of articles') : t('修改优惠', 'Changes of offers')
       askToChange({ changes, source: edited.value, reason, done: () => close(listPath) }).catch(notifyError)
     }
 
@@ -262,49 +208,32 @@ export const Editor = {
       setText(target.value)
     }
 
-    /* The one rule that the page shows, as `{section, rule}`. */
-    function focused() {
-      const section = sections().find(one => one.key === props.section)
-      const rule = section && findRule(mine.file, section, props.rule)
-      return rule && { section, rule }
-    }
-
-    function fields(one) {
-      if (props.isCatalog) return html`<${Catalog} draft=${mine} />`
-      if (!one && props.section)
-        return html`<p class="nothing">${t('提交后即删除。', 'It is removed once you submit.')}</p>`
-      if (!one) return html`<${AllRules} file=${mine.file} source=${edited.value} />`
-      return html`<ul>
-        <${Rule} file=${mine.file} source=${edited.value} section=${one.section} rule=${one.rule} hasDates=${true} />
-      </ul>`
-    }
+    const fields = () =>
+      props.isCatalog
+        ? html`<${Catalog} draft=${mine} />`
+        : html`<${AllRules} file=${mine.file} source=${edited.value} open=${props.open} />`
 
     return () => {
       const { file, text, lists, before } = mine
       const unused = Object.keys(lists).filter(
         name =>
-          name !== catalogName(parsed.value) &&
-          !rulesOf(parsed.value, { key: 'prices' }).some(rule => rule.list === name),
+          name !== catalogName(edited.value.file) &&
+          !rulesOf(edited.value.file, { key: 'prices' }).some(rule => rule.list === name),
       )
       const isBusy = check.isBusy || Boolean(mine.isImporting)
       const isSound = !isBusy && check.answer && !check.answer.mistake && unused.length === 0
       const isText = view.value === 'file' || !file
-      const one = focused()
-      const published = one && findRule(before?.file, one.section, props.rule)
-      const isEnding = published && statusOf(published) !== 'ended' && statusOf(one.rule) === 'ended'
       const isWhole = Boolean(mine.isFile)
-      const offerReason = one ? labelOf(one.section, one.rule) : !isWhole && t('修改优惠', 'Changes of offers')
-      const reason = props.isCatalog ? t('修改商品', 'Changes of articles') : offerReason || ''
       const isOutdated = isWhole && check.answer && check.answer.newest_version !== mine.newest
       const textLabel = t('规则文件', 'Rule file')
-      const findings = html`<${Findings} of=${check} file=${isText ? null : parsed.value} />`
+      const findings = html`<${Findings} of=${check} file=${isText ? null : edited.value.file} />`
       return html`<section class="page editor">
         <${Head}
           title=${props.isCatalog ? t('批量编辑商品', 'Edit articles as a table') : t('编辑优惠', 'Edit offers')}
           mayImport=${isWhole}
           text=${isWhole && text}
           leave=${leave}
-          submit=${isSound && (() => submit(reason))}
+          submit=${isSound && submit}
         />
         ${
           mine.imported &&
@@ -316,13 +245,12 @@ export const Editor = {
         <div class="stack findings" aria-live="polite" aria-busy=${isBusy}>
           ${isTooLarge(rules()) ? html`<${TooLarge} />` : findings}
           ${unused.map(name => html`<${UnusedList} key=${name} name=${name} remove=${() => delete lists[name]} />`)}
-          ${isEnding && html`<${Ending} />`}
           ${mine.at && html`<${Later} at=${mine.at} />`}
           ${isWhole && html`<${Overtaken} versions=${mine.versions} at=${mine.at} />`}
           ${isOutdated && html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`}
         </div>
         <div class=${props.isCatalog ? 'stack' : 'columns'}>
-          <section class="card" ref=${form} onInput=${rewrite} onChange=${rewrite} onClick=${rewrite}>
+          <section class="card" onInput=${rewrite} onChange=${rewrite} onClick=${rewrite}>
             ${
               isWhole &&
               html`<div class="section-head">
@@ -333,9 +261,8 @@ export const Editor = {
             ${
               isText
                 ? html`<textarea aria-label=${textLabel} spellcheck="false" value=${text} onInput=${typeText} />`
-                : fields(one)
+                : fields()
             }
-            ${published && html`<${HistoryLink} section=${one.section} rule=${published} />`}
           </section>
           <div class="stack">
             ${
@@ -344,7 +271,7 @@ export const Editor = {
             }
             ${
               !props.isCatalog && [
-                html`<${Overlaps} check=${check} source=${edited.value} only=${one && props.rule} />`,
+                html`<${Overlaps} check=${check} source=${edited.value} />`,
                 html`<${ReceiptTrial} rules=${rules} source=${edited.value} />`,
                 html`<${DayTrial} rules=${rules} source=${edited.value} />`,
               ]

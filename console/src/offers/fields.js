@@ -5,7 +5,7 @@ import { codesOf, t, word } from '../language.js'
 import { money } from '../format.js'
 import { allRegions, allStores, regionName, storeFinder, storeLabel } from '../parts/names.js'
 import { articlesOf, cardTypesOf, categoriesOf, couponsOf, tiersOf } from './names.js'
-import { DatePicker, ListPicker } from './pickers.js'
+import { DatePicker, HoursPicker, ListPicker } from './pickers.js'
 
 const WHOLE = 1_000_000
 
@@ -101,7 +101,7 @@ const KINDS = {
   text: { write: asWritten, read: text => text },
   day: date,
   moment: date,
-  names,
+  hours: { ...names, isHours: true, show: value => [value].flat().join('–') },
   cardTypes: picked(cardTypesOf),
   tiers: picked(tiersOf),
   tier: pickedOne(tiersOf),
@@ -186,8 +186,9 @@ const Choice = ({ field: { of, key, kind, label, usual } }) => {
 
 function control(part, source) {
   if (typeof part.kind === 'object') return html`<${Choice} field=${part} />`
-  const { isDate, choices, isSingle, mayAdd, finder } = KINDS[part.kind]
+  const { isDate, isHours, choices, isSingle, mayAdd, finder } = KINDS[part.kind]
   if (isDate) return html`<${DatePicker} field=${part} />`
+  if (isHours && Array.isArray(part.of[part.key])) return html`<${HoursPicker} field=${part} />`
   if (!choices || !(isSingle || Array.isArray(part.of[part.key]))) return html`<${Input} field=${part} />`
   const { ids, nameOf } = choices(source)
   return html`<${ListPicker}

@@ -185,7 +185,7 @@ function columnsOf(data, tab, uses) {
 function chooseKind(data) {
   function add(section, model) {
     // No change can carry a price list, so its rule is published as a file.
-    if ('list' in model) beginFile(data.versions, data.newest)
+    if (section.key === 'prices' && 'list' in model) beginFile(data.versions, data.newest)
     else beginChanges(data.inForce)
     editRule(section, addRule(draft.value.file, section, model))
   }

@@ -5,7 +5,7 @@ import { said, t } from '../language.js'
 import { money } from '../format.js'
 import { columns } from '../goods/catalog-file.js'
 import { isPicked } from './fields.js'
-import { describe, freeOffTitle, isObject, labelOf, rulesOf, sections } from './sentences.js'
+import { describe, freeOffTitle, idOf, isObject, labelOf, rulesOf, sections } from './sentences.js'
 
 const NO_AMOUNT = { zh: '必须是金额，例如 100 或 19.90', en: 'must be an amount such as 100 or 19.90' }
 const NO_QUANTITY = { zh: '必须是大于 0 的数，例如 2 或 0.5', en: 'must be a number above 0, such as 2 or 0.5' }
@@ -98,6 +98,25 @@ function cellInWords({ zh, en }) {
 export function mistakeInWords(file, mistake) {
   const [position, text] = split(mistake)
   return position ? findingInWords(file, position, text) : (file && cellInWords(mistake)) || said(mistake)
+}
+
+/* What the answer of a trial says of one rule of its file, as `{path, text, isMistake}`. The path is within the
+ * rule. */
+export function notesOfRule(answer, file, section, id) {
+  const rule = rulesOf(file, section).find(one => idOf(section, one) === id)
+  if (!answer || !rule) return []
+  const own = Array.isArray(file[section.key]) ? `${section.key}[${file[section.key].indexOf(rule)}]` : section.key
+  const name = section.isSingle ? labelOf(section, rule) : `“${labelOf(section, rule)}”`
+  const [position = '', text] = answer.mistake ? split(answer.mistake) : []
+  return [{ position, text, isMistake: true }, ...(answer.findings ?? [])]
+    .filter(note => (note.position + '.').startsWith(own + '.'))
+    .map(note => ({
+      path: note.position.slice(own.length + 1).replace(/\[(\d+)\]/g, '.$1'),
+      text: findingInWords(file, note.position, note.text)
+        .slice(name.length)
+        .replace(/^( · |：|: )/, ''),
+      isMistake: Boolean(note.isMistake),
+    }))
 }
 
 /* A mistake in the receipt that is tried. `labels` are those of its fields, by their keys. */

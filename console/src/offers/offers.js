@@ -10,6 +10,7 @@ import { Changes } from './changes.js'
 import { beginFile, draft } from './draft.js'
 import { Editor, Overtaken } from './editor.js'
 import { OfferList, StoreOffers } from './list.js'
+import { OfferForm } from './offer-form.js'
 import { Overlaps } from './overlaps.js'
 import { save, sourceReader } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
@@ -423,7 +424,9 @@ const One = {
 export function Offers() {
   const { edit, section, rule, version, proposal, history } = route.query
   if (!may('rules')) return html`<${StoreOffers} />`
-  if (edit && draft.value) return html`<${Editor} section=${section} rule=${rule} />`
+  if (edit && section && draft.value && !draft.value.isFile)
+    return html`<${OfferForm} key=${rule} section=${section} rule=${rule} />`
+  if (edit && draft.value) return html`<${Editor} open=${{ section, rule }} />`
   if (version || proposal)
     return html`<${One} key=${`${version} ${proposal}`} version=${version} proposal=${proposal} />`
   return history ? html`<${Versions} />` : html`<${OfferList} />`

@@ -1,4 +1,4 @@
-// The pickers within a rule's sentence: for a date with an optional time, and for several of known values.
+// The pickers within a rule's sentence: for a date with an optional time, for hours, and for several of known values.
 import { html, onUnmounted, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { notifyError } from '../parts/notify.js'
@@ -27,6 +27,17 @@ export function DatePicker({ field: { of, key, kind, label } }) {
       />`
     }
   </span>`
+}
+
+/* The value is a list of two times. A browser has no 24:00, but an end at 00:00 means the same. */
+export function HoursPicker({ field: { of, key, label } }) {
+  const input = (i, words) => html`<input
+    type="time"
+    aria-label=${label + words}
+    value=${String(of[key][i] ?? '').replace('24:00', '00:00')}
+    onInput=${({ target }) => (of[key][i] = target.value)}
+  />`
+  return html`<span class="field dates">${input(0, t('开始', ' from'))}–${input(1, t('结束', ' until'))}</span>`
 }
 
 function chosenInWords(names) {

@@ -1,12 +1,14 @@
-// The rules of a draft as sentences with fields, which change the draft's file in place.
+// The fields of one rule, which change the draft's file in place: its terms, its usual conditions, and folded the rest.
 import { html, reactive } from '../libraries.js'
 import { t } from '../language.js'
-import { RuleStatus } from './changes.js'
-import { addRule, draft, removeRule } from './draft.js'
-import { Add, Remove, Sentence, field, say } from './fields.js'
-import { describe, idOf, includesOf, isObject, labelOf, positionOf, restOf, rulesOf, sections } from './sentences.js'
+import { Check, Fold, Link } from '../goods/fields.js'
+import { Sentence, field, plain } from './fields.js'
+import { describe, includedArticle, includesOf, isObject, labelOf, positionOf, stepsOf } from './sentences.js'
 
-const SHOWN_MAX = 30 // rules of a section; the others are found by their names
+function isPresent(rule, clause) {
+  const [of, key] = positionOf(rule, clause)
+  return isObject(of) && key in of
+}
 
 function addClause(rule, { path, first }) {
   const [outer, inner] = path.split('.')
@@ -14,48 +16,98 @@ function addClause(rule, { path, first }) {
   rule[outer] = inner ? { ...rule[outer], [inner]: value } : value
 }
 
+/* A coupon without `issue` is not counted, so that object stays even if it is empty. */
 function removeClause(rule, clause) {
   const [of, key] = positionOf(rule, clause)
+  if (!isObject(of)) return
   delete of[key]
-  if (of !== rule && Object.keys(of).length === 0) delete rule[clause.path.split('.')[0]]
+  if (of !== rule && of !== rule.issue && Object.keys(of).length === 0) delete rule[clause.path.split('.')[0]]
 }
 
-const addIncluded = plan => (plan.includes = [...includesOf(plan), { sku: '', per_day: 1 }])
+const fieldOf = (rule, clause) => field(...positionOf(rule, clause), clause.kind, clause.title)
 
-function RemoveIncluded({ plan }) {
-  const remove = () => (plan.includes.length > 1 ? plan.includes.pop() : delete plan.includes)
-  return html`<${Remove} what=${t('最后一个包含项目', 'the last included article')} remove=${remove} />`
+/* The conditions that are always in sight: `[title, the words for having none, {the path of a clause: its words}]`. A
+ * rule gets those rows and choices for which its section has clauses. */
+function usualRows(section, rule) {
+  const [lasting, limited] = [t('长期有效', 'No end'), t('限期使用', 'Limited')]
+  const limit = (title, path) => [title, t('不限', 'No limit'), { [path]: t('限量', 'Limited') }]
+  const own = (title, path, usual) => [title, usual, { [path]: t('自定义', 'Other') }]
+  const coupon = [
+    [t('领券后', 'A coupon has'), lasting, { 'issue.days': limited }],
+    limit(t('发券总数', 'Coupons in all'), 'issue.limit'),
+    limit(t('每人限领', 'Per member'), 'issue.per_member'),
+  ]
+  const articles = { categories: t('指定分类', 'Some categories'), sku: t('指定商品', 'Some articles') }
+  const stores = { stores: t('部分门店', 'Some stores'), regions: t('按区域', 'By region') }
+  const walkIns = rule.issue ? {} : { walk_ins: t('会员和散客', 'Members and walk-ins') }
+  return [
+    [t('适用门店', 'Stores'), t('全部门店', 'All stores'), stores],
+    section.key === 'packages'
+      ? [t('抵扣商品', 'Pays for'), t('不指定', 'No article'), { sku: t('指定商品', 'One article') }]
+      : [t('适用商品', 'Articles'), t('全部商品', 'All articles'), articles],
+    [t('适用顾客', 'Customers'), t('全部会员', 'All members'), { ...walkIns, tiers: t('指定等级', 'Some tiers') }],
+    [t('赠送金', 'The bonus has'), lasting, { expires_days: limited }],
+    [t('有效期', 'Validity'), lasting, { valid_days: limited, days: limited }],
+    ...(isObject(rule.issue) ? coupon : []),
+    own(t('单笔充值上限', 'Largest top-up'), 'top_up_max', '¥5,000'),
+    own(t('余额上限', 'Largest balance'), 'balance_max', '¥5,000'),
+    own(t('扣款顺序', 'Spent first'), 'consumption', t('本金和赠送金按比例', 'Both in proportion')),
+  ]
+    .map(([title, none, words]) => ({
+      title,
+      none,
+      words,
+      clauses: Object.keys(words).flatMap(path => section.clauses.filter(clause => clause.path === path)),
+    }))
+    .filter(row => row.clauses.length > 0)
 }
 
-/* Accounts refer to a tier or a card type by its id. So one whose name is its id keeps that id when it is renamed. The
- * field edits the name that the page's language shows. */
-function Name({ section, rule }) {
-  const key = 'name_en' in rule ? t('name', 'name_en') : 'name'
-  const isUnnamed = section.isType && rule.name === 'default' && key === 'name'
-  function onInput({ target: { value } }) {
-    if (section.isType) rule.id ??= rule.name
-    if (value.trim()) rule[key] = value
-    else delete rule[key]
+/* `notes` are `{path, text, isMistake}`, with paths such as `steps.0.min`. This shows those at or below these paths. */
+const Notes = ({ notes, at }) =>
+  notes
+    .filter(({ path }) => at.some(start => (path + '.').startsWith(start + '.')))
+    .map(({ text, isMistake }) => html`<small class=${isMistake ? 'mistake' : 'caution'} role="alert">${text}</small>`)
+
+const Choice = ({ words, isChosen, choose }) =>
+  html`<button type="button" aria-pressed=${isChosen} onClick=${choose}>${words}</button>`
+
+function UsualRow({ rule, source, row: { title, none, words, clauses }, notes }) {
+  const isChosen = clause => isPresent(rule, clause) && rule[clause.path] !== false
+  const chosen = clauses.filter(isChosen)
+  const choose = wanted => () => {
+    for (const clause of clauses.filter(other => other !== wanted)) removeClause(rule, clause)
+    if (wanted && !isChosen(wanted)) addClause(rule, wanted)
   }
-  return html`<input
-    class="rule-title"
-    aria-label=${t('名称', 'Name')}
-    title=${t('名称', 'Name')}
-    placeholder=${labelOf(section, rule)}
-    maxlength="60"
-    value=${isUnnamed ? '' : (rule[key] ?? '')}
-    onInput=${onInput}
-  />`
+  const unit = ({ path }) => (/days$/.test(path) ? [t(' 天', ' days')] : [])
+  const excludesWalkIns = chosen.length === 0 && clauses.some(({ path }) => path === 'walk_ins')
+  return html`<div class="condition" role="group" aria-label=${title}>
+    <span>${title}</span>
+    <div class="chips">
+      <${Choice} words=${none} isChosen=${chosen.length === 0} choose=${choose(null)} />
+      ${clauses.map(
+        one => html`<${Choice}
+        words=${words[one.path]}
+        isChosen=${isChosen(one)}
+        choose=${choose(one)}
+      />`,
+      )}
+      ${chosen
+        .filter(({ path }) => path !== 'walk_ins')
+        .map(
+          one => html`<span key=${one.path}>
+            <${Sentence} of=${[fieldOf(rule, one), ...unit(one)]} source=${source} />
+          </span>`,
+        )}
+      ${excludesWalkIns && html`<small>${t('散客不享受', 'Walk-in customers do not get it')}</small>`}
+      <${Notes} notes=${notes} at=${clauses.map(({ path }) => path)} />
+    </div>
+  </div>`
 }
-
-const CouponEnd = () => html`<p class="hint">
-  ${t('结束后，会员手中尚未使用的这种券也不能再用。', 'After its end, members cannot use the coupons that they still have.')}
-</p>`
 
 const DATES = ['starts_at', 'ends_at']
 
-/* A rule lacks the key of a date that is empty. */
-function DateField({ rule, clause: { path, title } }) {
+/* The rule lacks the key of a date that is empty. */
+function dateField(rule, { path, title }, kind) {
   const date = {
     get value() {
       return rule[path]
@@ -65,121 +117,168 @@ function DateField({ rule, clause: { path, title } }) {
       else delete rule[path]
     },
   }
-  return html`<span class="clause"><${Sentence} of=${say`${title} ${field(date, 'value', 'moment', title)}`} /></span>`
+  return field(date, 'value', kind, title)
 }
 
-const Dates = ({ rule, clauses }) => html`<p class="clauses">
-  ${clauses.map(clause => html`<${DateField} key=${clause.path} rule=${rule} clause=${clause} />`)}
-  <small>${t('不填即立即开始、长期有效。', 'Without dates, it starts now and has no end.')}</small>
-</p>`
-
-/* `source` has the names that the pickers offer. If it `hasDates`, their fields are always in sight. */
-export const Rule = ({ file, source, section, rule, hasDates }) => {
-  const { sentence, clauses: present, rest } = describe(section, rule)
-  const dates = section.clauses.filter(clause => hasDates && DATES.includes(clause.path))
-  const clauses = present.filter(part => !dates.includes(part.clause))
-  const steps = section.step && Array.isArray(rule.steps) && isObject(rule.steps.at(-1)) ? rule.steps : []
-  const choices = [
-    steps.length > 0 && { title: t('增加一档', 'Add a step'), add: () => steps.push(section.step(steps.at(-1))) },
-    section.key === 'memberships' && { title: t('包含项目', 'Included article'), add: () => addIncluded(rule) },
-    ...section.clauses
-      .filter(clause => !dates.includes(clause) && !clauses.some(part => part.clause === clause))
-      .map(clause => ({ title: clause.title, add: () => addClause(rule, clause) })),
-  ].filter(Boolean)
-  const name = labelOf(section, rule)
-  return html`<li class="edited" data-rule=${idOf(section, rule)}>
-    ${section.isSingle ? html`<b>${name}</b>` : html`<${Name} section=${section} rule=${rule} />`}
-    <button
-      type="button"
-      class="link"
-      aria-label=${t(`删除 ${name}`, `Remove ${name}`)}
-      onClick=${() => removeRule(file, section, rule)}
-    >
-      ${t('删除', 'Remove')}
-    </button>
-    <p class="sentence">
-      <${Sentence} of=${sentence} source=${source} />
-      ${steps.length > 1 && html`<${Remove} what=${t('最后一档', 'the last step')} remove=${() => steps.pop()} />`}
-      ${includesOf(rule).length > 0 && html`<${RemoveIncluded} plan=${rule} />`}
-    </p>
-    ${dates.length > 0 && html`<${Dates} rule=${rule} clauses=${dates} />`}
-    <p class="clauses">
-      <${RuleStatus} section=${section} rule=${rule} term=${{ from: draft.value?.at }} />
-      ${clauses.map(
-        part =>
-          html`<span class="clause" key=${part.clause.path}>
-            <${Sentence} of=${part.sentence} source=${source} />
-            <${Remove} what=${part.clause.title} remove=${() => removeClause(rule, part.clause)} />
-          </span>`,
-      )}
-      ${rest.map(
-        text =>
-          html`<code
-            key=${text}
-            title=${t('原样保留，可在“文件”中修改', 'Kept unchanged. Edit it under “File”.')}
-          >
-            ${text}
-          </code>`,
-      )}
-      ${choices.length > 0 && html`<${Add} title=${t('条件', 'Condition')} choices=${choices} />`}
-    </p>
-    ${isObject(rule.issue) && 'ends_at' in rule && html`<${CouponEnd} />`}
-  </li>`
+function Dates({ rule, view, clauses, notes }) {
+  const isDated = view.isDated || DATES.some(key => key in rule)
+  const hasTimes = view.hasTimes || DATES.some(key => /[T ]/.test(rule[key] ?? ''))
+  const [starts, ends] = clauses.map(clause => dateField(rule, clause, hasTimes ? 'moment' : 'day'))
+  const choose = wanted => () => {
+    Object.assign(view, { isDated: wanted, hasTimes: wanted && view.hasTimes })
+    if (!wanted) DATES.forEach(key => delete rule[key])
+  }
+  const couponEnd = t(
+    '结束后，会员手中的这种券也不能再用。',
+    'After its end, members cannot use the coupons that they have.',
+  )
+  return html`<div class="condition" role="group" aria-label=${t('活动时间', 'Dates')}>
+    <span>${t('活动时间', 'Dates')}</span>
+    <div class="chips" onFocusin=${({ target }) => target.type === 'date' && (view.isDated = true)}>
+      <${Choice} words=${t('长期', 'From now on')} isChosen=${!isDated} choose=${choose(false)} />
+      <${Choice} words=${t('指定日期', 'On some days')} isChosen=${isDated} choose=${choose(true)} />
+      ${isDated && html`<${Sentence} of=${[starts, t('至', 'to'), ends]} />`}
+      ${isDated && !hasTimes && html`<${Link} text=${t('指定时刻', 'Add times')} act=${() => (view.hasTimes = true)} />`}
+      ${isDated && !('ends_at' in rule) && html`<small>${t('不填结束日期即长期有效', 'Without an end, it goes on')}</small>`}
+      ${isObject(rule.issue) && 'ends_at' in rule && html`<small>${couponEnd}</small>`}
+      <${Notes} notes=${notes} at=${DATES} />
+    </div>
+  </div>`
 }
 
-export const AllRules = {
-  props: ['file', 'source'],
+function RareRow({ rule, source, clause, notes }) {
+  const isOn = isPresent(rule, clause)
+  const set = wanted => (wanted ? addClause : removeClause)(rule, clause)
+  const unit = clause
+    .words(null)
+    .slice(-1)
+    .filter(last => typeof last === 'string')
+  return html`<div class="chips">
+    <${Check} label=${clause.title} isChecked=${isOn} set=${set} />
+    ${isOn && html`<span><${Sentence} of=${[fieldOf(rule, clause), ...unit]} source=${source} /></span>`}
+    <${Notes} notes=${notes} at=${[clause.path]} />
+  </div>`
+}
+
+/* What is folded is still named in the summary, if the rule has it. */
+function RareRows({ rule, source, view, clauses, notes }) {
+  const present = clauses.filter(clause => isPresent(rule, clause))
+  const summary =
+    present.map(clause => plain(clause.words(fieldOf(rule, clause)), source)).join(' · ') ||
+    clauses
+      .slice(0, 6)
+      .map(({ title }) => title)
+      .join(t('、', ', ')) + (clauses.length > 6 ? '…' : '')
+  const paths = clauses.map(({ path }) => path)
+  return html`<${Fold} of=${view} name="more" title=${t('更多条件', 'More conditions')} summary=${summary}>
+      ${{
+        default: () =>
+          clauses.map(
+            clause => html`<${RareRow}
+        key=${clause.path}
+        ...${{ rule, source, clause, notes }}
+      />`,
+          ),
+      }}
+    <//>
+    ${!view.open.includes('more') && html`<${Notes} notes=${notes} at=${paths} />`}`
+}
+
+/* Accounts refer to a tier or a card type by its id. So one whose name is its id keeps that id when it is renamed. The
+ * field edits the name that the page's language shows. */
+function Name({ section, rule, notes }) {
+  const key = 'name_en' in rule ? t('name', 'name_en') : 'name'
+  const isUnnamed = section.isType && rule.name === 'default' && key === 'name'
+  function onInput({ target: { value } }) {
+    if (section.isType) rule.id ??= rule.name
+    if (value.trim()) rule[key] = value
+    else delete rule[key]
+  }
+  return html`<label class="text-field">
+    <span>${t('名称（会员和收银员可见）', 'Name (members and cashiers see it)')}</span>
+    <input
+      aria-label=${t('名称', 'Name')}
+      placeholder=${labelOf(section, rule)}
+      maxlength="60"
+      value=${isUnnamed ? '' : (rule[key] ?? '')}
+      onInput=${onInput}
+    />
+    <${Notes} notes=${notes} at=${['name', 'name_en']} />
+  </label>`
+}
+
+/* What a member pays for each yuan of the balance, if the bonus is spent. */
+function worthInWords({ paid, bonus }) {
+  const share = paid / (paid + bonus)
+  if (!(Number.isInteger(bonus) && share > 0 && share < 1)) return ''
+  return t(`约 ${Number((share * 10).toFixed(1))} 折`, `about ${Math.round(100 - share * 100)}% off`)
+}
+
+/* The rule's sentence, with a row for each of its steps and included articles. */
+function Terms({ section, rule, source, notes }) {
+  const steps = section.step ? stepsOf(rule) : []
+  const row = (sentence, path, remove, n, remark) => html`<div class="chips sentence" key=${path}>
+    <span><${Sentence} of=${sentence} source=${source} /></span>
+    ${remark && html`<small>${remark}</small>`}
+    ${remove && html`<${Link} text=${t('删除', 'Remove')} label=${t(`删除第 ${n} 行`, `Remove row ${n}`)} act=${remove} />`}
+    <${Notes} notes=${notes} at=${[path]} />
+  </div>`
+  const removal = (key, i) => () => (rule[key].length > 1 ? rule[key].splice(i, 1) : delete rule[key])
+  const addIncluded = () => (rule.includes = [...includesOf(rule), { sku: '', per_day: 1 }])
+  const addStep = () => steps.push(section.step(steps.at(-1)))
+  return [
+    steps.length === 0 && row(section.sentence(rule, []), ' '),
+    steps.map((step, i) =>
+      row(
+        section.sentence(rule, [step]),
+        'steps.' + i,
+        steps.length > 1 && removal('steps', i),
+        i + 1,
+        worthInWords(step),
+      ),
+    ),
+    includesOf(rule).map((one, i) => row(includedArticle(one), 'includes.' + i, removal('includes', i), i + 1)),
+    steps.length > 0 &&
+      !rule.repeat &&
+      html`<p><${Link} text=${t('＋ 增加一档', '+ Add a step')} act=${addStep} /></p>`,
+    section.key === 'memberships' &&
+      html`<p><${Link} text=${t('＋ 包含项目', '+ Add an included article')} act=${addIncluded} /></p>`,
+  ]
+}
+
+/* `source` has the names that the pickers offer, and `notes` are as for Notes(). */
+export const RuleFields = {
+  props: ['source', 'section', 'rule', 'notes'],
   setup(props) {
-    const search = reactive({ name: '' })
+    const view = reactive({ open: [], isDated: false, hasTimes: false })
     return () => {
-      const { file, source } = props
-      const searchLabel = t('按名称查找', 'Find by name')
-      const isLarge = sections().some(section => rulesOf(file, section).length > SHOWN_MAX)
-      return html`<div>
+      const { source, section, rule, notes = [] } = props
+      const rows = usualRows(section, rule)
+      const dates = section.clauses.filter(clause => DATES.includes(clause.path))
+      const isUsual = one => dates.includes(one) || rows.some(row => row.clauses.includes(one))
+      const fits = one => !one.path.startsWith('issue.') || rule.group === 'coupon' || isPresent(rule, one)
+      const rare = section.clauses.filter(one => !isUsual(one) && fits(one))
+      const isPlaced = ({ path }) =>
+        /^(name|(steps|includes)\.\d)/.test(path) ||
+        section.clauses.some(clause => (path + '.').startsWith(clause.path + '.'))
+      const others = notes.filter(note => !isPlaced(note))
+      const kept = t('原样保留，可在“版本记录”中按文件修改', 'Kept unchanged. A new version can edit it as a file.')
+      return html`<section class="card object-form rule-form">
+          ${!section.isSingle && html`<${Name} ...${{ section, rule, notes }} />`}
+          <h2>${section.termsTitle}</h2>
+          <${Terms} ...${{ section, rule, source, notes }} />
+          <${Notes} notes=${others} at=${others.map(({ path }) => path)} />
+          ${describe(section, rule).rest.map(text => html`<code key=${text} title=${kept}>${text}</code>`)}
+        </section>
         ${
-          isLarge &&
-          html`<p class="clauses">
-            <span class="clause">
-              <${Sentence} of=${say`${searchLabel} ${field(search, 'name', 'text', searchLabel)}`} />
-            </span>
-          </p>`
-        }
-        ${sections().map(section => {
-          const all = rulesOf(file, section)
-          const isFound = rule => `${rule.name} ${rule.name_en} ${idOf(section, rule)}`.includes(search.name)
-          const shown = all.filter(rule => !isLarge || isFound(rule)).slice(-SHOWN_MAX)
-          return html`<div key=${section.key} data-section=${section.key}>
-            <div class="section-head">
-              <h3>${section.title}</h3>
-              ${
-                !(section.isSingle && all.length > 0) &&
-                html`<${Add}
-                  title=${t('添加', 'Add')}
-                  choices=${section.kinds.map(([title, model]) => ({
-                    title,
-                    add: () => {
-                      search.name = ''
-                      addRule(file, section, model)
-                    },
-                  }))}
-                />`
-              }
-            </div>
-            ${
-              shown.length < all.length &&
-              html`<p class="hint">
-                ${t(`共 ${all.length} 条，显示 ${shown.length} 条。`, `${shown.length} of ${all.length} are shown.`)}
-              </p>`
-            }
-            <ul>
-              ${shown.map(rule => html`<${Rule} key=${all.indexOf(rule)} ...${{ file, source, section, rule }} />`)}
-            </ul>
-          </div>`
-        })}
-        ${restOf(file)
-          .filter(([key]) => key in file)
-          .map(([, text]) => html`<p key=${text} class="clauses"><code>${text}</code></p>`)}
-      </div>`
+          section.clauses.length > 0 &&
+          html`<section class="card object-form rule-form">
+            <h2>${dates.length > 0 ? t('时间与范围', 'When and where') : t('其他设置', 'Other settings')}</h2>
+            ${dates.length > 0 && html`<${Dates} clauses=${dates} ...${{ rule, view, notes }} />`}
+            ${rows.map(row => html`<${UsualRow} key=${row.title} ...${{ rule, source, row, notes }} />`)}
+            ${rare.length > 0 && html`<${RareRows} clauses=${rare} ...${{ rule, source, view, notes }} />`}
+          </section>`
+        }`
     }
   },
 }

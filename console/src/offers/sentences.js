@@ -10,7 +10,7 @@ import { givenName, typeId } from './names.js'
 export const storeNow = () => local(new Date().toISOString()).replace(' ', 'T')
 
 export const isObject = value => value !== null && typeof value === 'object' && !Array.isArray(value)
-const stepsOf = rule => (Array.isArray(rule.steps) && rule.steps.every(isObject) ? rule.steps : [])
+export const stepsOf = rule => (Array.isArray(rule.steps) && rule.steps.every(isObject) ? rule.steps : [])
 const joined = sentences => sentences.flatMap((sentence, i) => (i > 0 ? [t('；', '; '), ...sentence] : sentence))
 
 function gives(rule, of) {
@@ -27,13 +27,13 @@ function price(rule) {
     : t(say`每件${gives(rule, rule)}`, say`Each item: ${gives(rule, rule)}`)
 }
 
-function promotion(rule) {
+function promotion(rule, shown = stepsOf(rule)) {
   const buy = field(rule, 'buy', 'whole', t('购买件数', 'Quantity to buy')),
     get = field(rule, 'get', 'whole', t('优惠件数', 'Quantity discounted'))
   let pieces = []
   if ('get' in rule) pieces = t(say`每买 ${buy} 件，另 ${get} 件`, say`Buy ${buy}, and for ${get} more: `)
   else if ('buy' in rule) pieces = t(say`任选 ${buy} 件`, say`Any ${buy} items: `)
-  const steps = stepsOf(rule).map(step => {
+  const steps = shown.map(step => {
     const min = field(step, 'min', 'money', t('门槛', 'Threshold'))
     return rule.repeat
       ? t(say`每满 ${min} ${gives(rule, step)}`, say`For every ${min} spent, ${gives(rule, step)}`)
@@ -42,9 +42,9 @@ function promotion(rule) {
   return [...pieces, ...(steps.length > 0 ? joined(steps) : gives(rule, rule))]
 }
 
-function topUp(rule) {
+function topUp(rule, shown = stepsOf(rule)) {
   return joined(
-    stepsOf(rule).map(step => {
+    shown.map(step => {
       const paid = field(step, 'paid', 'money', t('充值金额', 'Top-up amount')),
         bonus = field(step, 'bonus', 'money', t('赠送金', 'Bonus'), 0)
       const points = field(step, 'points', 'whole', t('赠送积分', 'Bonus points'))
@@ -101,19 +101,19 @@ function planLength(rule) {
 
 export const includesOf = rule => (Array.isArray(rule.includes) && rule.includes.every(isObject) ? rule.includes : [])
 
-function includedArticle(of) {
+export function includedArticle(of) {
   const article = field(of, 'sku', 'article', t('包含项目', 'Included article'))
   const perDay = field(of, 'per_day', 'whole', t('每天次数', 'Times a day'))
   return t(say`含 ${article}，每天 ${perDay} 次`, say`includes ${article}, ${perDay} a day`)
 }
 
-function membership(rule) {
+function membership(rule, shown = includesOf(rule)) {
   const tier = field(rule, 'tier', 'tier', t('等级', 'Tier'))
   const price = field(rule, 'price', 'money', t('售价', 'Price'))
   const length = planLength(rule)
   return joined([
     t(say`付 ${price}，享 ${tier} ${length}`, say`${price} buys the tier ${tier} for ${length}`),
-    ...includesOf(rule).map(includedArticle),
+    ...shown.map(includedArticle),
   ])
 }
 
@@ -159,16 +159,26 @@ function clauses() {
     kind,
     words,
   })
-  const yesNo = { true: t('是', 'yes'), false: t('否', 'no') }
+  const flag = (path, title, yes, no) => clause(path, title, true, { true: yes, false: no }, value => [value])
   const today = storeNow().slice(0, 10)
   const asks = [
     clause('starts_at', t('开始', 'Starts on'), today, 'moment'),
     clause('ends_at', t('结束', 'Ends on'), today, 'moment'),
     clause('when.weekdays', t('星期', 'Weekdays'), [6, 7], 'weekdays'),
     clause('when.month_days', t('每月', 'Days of the month'), [8], 'monthDays'),
-    clause('when.hours', t('起止时刻', 'Hours'), ['18:00', '21:00'], 'names'),
-    clause('when.birthday', t('生日', 'Birthday'), true, yesNo),
-    clause('when.first_purchase', t('首单', 'First purchase'), true, yesNo),
+    clause('when.hours', t('时段', 'Hours'), ['18:00', '21:00'], 'hours', value => [value]),
+    flag(
+      'when.birthday',
+      t('生日', 'Birthday'),
+      t('限生日当天', 'On the birthday'),
+      t('生日当天除外', 'Not on the birthday'),
+    ),
+    flag(
+      'when.first_purchase',
+      t('首单', 'First purchase'),
+      t('限首次消费', 'First purchase only'),
+      t('首次消费之后可用', 'After the first purchase'),
+    ),
     clause('stores', t('门店', 'Stores'), [], 'stores'),
     clause('regions', t('区域', 'Regions'), [], 'regions'),
     clause('tiers', t('等级', 'Tiers'), [], 'tiers'),
@@ -190,7 +200,18 @@ function clauses() {
   const days = (path, title, first = 365) =>
     clause(path, title, first, 'whole', value => t(say`${title} ${value} 天`, say`${title} ${value} days`))
   const minPrice = clause('min_price', t('最低售价', 'Lowest price'), rule => rule.price, 'money')
-  const walkIns = clause('walk_ins', t('散客也可享受', 'Also for walk-in customers'), true, yesNo)
+  const walkIns = flag(
+    'walk_ins',
+    t('散客', 'Walk-ins'),
+    t('散客可用', 'Also for walk-in customers'),
+    t('仅限会员', 'Members only'),
+  )
+  const stacks = flag(
+    'stacks',
+    t('叠加', 'Combining'),
+    t('可与其他优惠叠加', 'Adds to other offers'),
+    t('不叠加', 'Does not add to others'),
+  )
   return {
     prices: [...covers, ...asks, walkIns, bearer],
     promotions: [
@@ -203,7 +224,7 @@ function clauses() {
         store: t('门店', 'store'),
         coupon: t('优惠券', 'coupon'),
       }),
-      clause('stacks', t('可叠加', 'Combines with other offers'), true, yesNo),
+      stacks,
       clause('max_value', t('最多优惠', 'Maximum discount'), 5000, 'money'),
       clause('max_times', t('最多次数', 'Maximum uses'), 1, 'whole'),
       clause('min_qty', t('最少件数', 'Minimum quantity'), 2, 'whole'),
@@ -230,13 +251,7 @@ function clauses() {
         shelf: t('原价', 'shelf prices'),
       }),
     ],
-    top_ups: [
-      days('expires_days', t('赠送金有效期', 'Bonus valid for')),
-      clause('stacks', t('与其他充值赠送叠加', 'Adds to other bonuses'), true, yesNo),
-      ...asks,
-      bearer,
-      issuer,
-    ],
+    top_ups: [days('expires_days', t('赠送金有效期', 'Bonus valid for')), stacks, ...asks, bearer, issuer],
     points_expiry: [],
     points: [...covers, ...asks],
     points_pay: [...covers, ...asks],
@@ -273,7 +288,8 @@ function clauses() {
 }
 
 /* The sections of a rule file. `kinds` are the rules that the user can add, and `step` creates the step that follows
- * the last one. A section that `isSingle` is one rule without an id, and one that `isType` has tiers or card types. */
+ * the last one. `sentence(rule, shown)` leaves out the steps and included articles that are not `shown`.
+ * A section that `isSingle` is one rule without an id, and one that `isType` has tiers or card types. */
 export const sections = () => {
   const all = clauses()
   const newTier = terms => ({ name: t('新等级', 'New tier'), ...terms })
@@ -310,6 +326,7 @@ export const sections = () => {
     {
       key: 'top_ups',
       title: t('充值赠送', 'Top-up bonuses'),
+      termsTitle: t('充值档位', 'Steps'),
       sentence: topUp,
       step: last => ({ ...last, paid: last.paid * 2 }),
       kinds: [
@@ -382,7 +399,7 @@ export const sections = () => {
       sentence: () => [t('储值卡', 'Stored-value card')],
       kinds: [[t('卡种', 'Card type'), { name: t('新卡种', 'New card type') }]],
     },
-  ].map(section => ({ clauses: all[section.key], ...section }))
+  ].map(section => ({ clauses: all[section.key], termsTitle: t('内容', 'Terms'), ...section }))
 }
 
 export const rulesOf = (file, { key }) => [file?.[key]].flat().filter(isObject)

@@ -108,8 +108,11 @@ function termsOf(source, sku) {
   return { category: row('category').trim(), pieces: 1, amount, option }
 }
 
-function newLine(source, n) {
-  const sku = [...articlesIn(source).keys()][n - 1] ?? `A${n}`
+/* The first line is an article that the rule `covered` names, if it names any. */
+function newLine(source, n, covered) {
+  const all = [...articlesIn(source)]
+  const inCategory = all.find(([, row]) => [covered?.categories].flat().includes(row('category').trim()))
+  const sku = covered?.sku?.[0] ?? (inCategory ?? all[n - 1])?.[0] ?? `A${n}`
   return { sku, category: '', pieces: 1, amount: 12000, ...termsOf(source, sku) }
 }
 
@@ -182,7 +185,7 @@ function receiptResult(answer, source) {
 
 /* `rules` is a function that gives the body of a trial, and `source` is what that body has. */
 export const ReceiptTrial = {
-  props: ['rules', 'source'],
+  props: ['rules', 'source', 'covered'],
   setup(props) {
     const receipt = reactive({
       at: local(new Date().toISOString()),
@@ -193,13 +196,17 @@ export const ReceiptTrial = {
       use_points: 0,
       coupons: [],
       tenders: [],
-      lines: [newLine(props.source, 1)],
+      lines: [newLine(props.source, 1, props.covered)],
     })
     const trial = keepTrying(() => ({ ...props.rules(), receipt: receiptOf(receipt) }))
     const labelled = (of, key, kind, label = labels()[key], usual) =>
       html`<span class="clause">
         <${Sentence} of=${say`${label} ${field(of, key, kind, label, usual)}`} source=${props.source} />
       </span>`
+    watch(
+      () => String([props.covered?.sku, props.covered?.categories]),
+      () => receipt.lines.length === 1 && (receipt.lines = [newLine(props.source, 1, props.covered)]),
+    )
     watch(
       () => receipt.lines.map(line => line.sku),
       (skus, before) =>
@@ -267,7 +274,7 @@ const costColumns = first => [
   { title: t('预计成本', 'Estimated cost'), kind: 'money', total: true, value: row => row.cost },
 ]
 
-const Costs = ({ costs, source }) =>
+const Costs = ({ costs, source, isUndated }) =>
   costs.receipts + costs.left_out === 0
     ? html`<p class="nothing">${t('当天没有订单。', 'No orders on that day.')}</p>`
     : html`<div>
@@ -302,11 +309,15 @@ const Costs = ({ costs, source }) =>
           </p>`
         }
         <p class="hint">
-          ${t(
-            '每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。',
-            'Each receipt keeps its time, tier and coupons. ' +
-              'So a rule that begins later, a new tier and a new coupon cost nothing here.',
-          )}
+          ${
+            isUndated
+              ? t('假设这项优惠当天已在进行。', 'This assumes that the offer was running on that day.')
+              : t(
+                  '每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。',
+                  'Each receipt keeps its time, tier and coupons. ' +
+                    'So a rule that begins later, a new tier and a new coupon cost nothing here.',
+                )
+          }
           ${
             costs.priced_by_till > 0 &&
             t(
@@ -324,7 +335,7 @@ const Costs = ({ costs, source }) =>
 
 /* It reads a whole day, so it waits for a click. Its figures go as soon as the rules or the day change. */
 export const DayTrial = {
-  props: ['rules', 'source'],
+  props: ['rules', 'source', 'isUndated'],
   setup(props) {
     const chosen = reactive({ day: local(new Date(Date.now() - DAY_MS).toISOString()).slice(0, 10) })
     const result = ref(null),
@@ -353,7 +364,7 @@ export const DayTrial = {
           <//>
         </p>
         ${mistake && html`<${Trouble} text=${said(mistake)} />`}
-        ${costs && html`<${Costs} costs=${costs} source=${props.source} />`}
+        ${costs && html`<${Costs} costs=${costs} source=${props.source} isUndated=${props.isUndated} />`}
       </section>`
     }
   },

@@ -103,10 +103,9 @@ class SoleOwner(ArticlesCase):
         page.click("新建优惠")
         page.click("充值送金额")
         page.type("赠送金", "200")
+        page.click("指定日期")
         page.pick_date("开始", "2099-02-06")
-        page.settle()
-        page.click("提交…")
-        self.confirm()
+        self.save()
 
         self.open("/articles")
         page.click("拿铁", ".articles b")

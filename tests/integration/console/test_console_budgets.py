@@ -13,15 +13,13 @@ class Budgets(ConsoleCase):
     def make_chain(cls):
         return OneDayChain(stores=2, regions=2)
 
-    def choose(self, selector, words):
-        self.page.driver.find_element("css selector", selector).find_element("xpath", f"option[.='{words}']").click()
-
     def test_a_budget_is_edited_and_its_use_is_listed(self):
         self.begin_draft()
-        rule = self.add_rule("promotions", "Amount off with minimum spend")
-        self.choose(f"[data-rule={rule}] select.add", "Budget renews")
+        self.add_rule("promotions", "Amount off with minimum spend")
+        self.page.click(None, ".fold > button")
+        self.page.click("Budget renews")
         self.page.see("Budget: must limit the amount or the count of receipts", ".findings")
-        self.choose(f"[data-rule={rule}] select.add", "Budget per store")
+        self.page.click("Budget per store")
         self.page.see("Budget per store: ¥1,000 · Budget renews: each day", ".changes")
         self.page.settle()
         self.page.click("Submit…")

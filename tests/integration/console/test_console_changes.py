@@ -38,10 +38,10 @@ class Changes(ConsoleCase):
         self.page.move(address)
         self.page.speak("zh")
 
-    def submit(self, listed, button="提交审批"):
+    def submit(self, listed):
         """The dialog lists just these changes."""
         self.page.settle()
-        self.page.click(button)
+        self.page.click("提交审批")
         self.page.see(listed[0], ".change-form")
         self.assertEqual(self.page.texts(".change-form .change-list li"), listed)
         self.page.click("提交")
@@ -76,10 +76,9 @@ class Changes(ConsoleCase):
         page.click("新建优惠")
         page.click("充值送金额")
         page.type("赠送金", "200")
+        page.click("指定日期")
         page.pick_date("开始", "2099-02-06")
-        page.look("offer-dates")
-        page.speak("zh")
-        self.submit(["新增“充 ¥500 送 ¥200”：充 ¥500 送 ¥200 · 开始：2099-02-06"], "提交…")
+        self.submit(["新增“充 ¥500 送 ¥200”：充 ¥500 送 ¥200 · 开始：2099-02-06"])
         self.propose_price("26")
         page.see("待审批：拿铁 ¥24 → ¥26")
 

@@ -4,10 +4,12 @@ import pytest
 
 from console_case import ConsoleCase
 from harness import Chain, wait_until
+from rule_changes import Rules
 from tier_rules import publish
 
 RULES = {"name": "bakery", "account_types": [{"name": "default"}],
-         "top_ups": [{"id": "r1", "name": "充500送50", "steps": [{"paid": 50000, "bonus": 5000}], "expires_days": 365}]}
+         "top_ups": [{"id": "r1", "name": "充500送50", "steps": [{"paid": 50000, "bonus": 5000}], "expires_days": 365}],
+         "tiers": [{"id": "gold", "name": "金卡"}]}
 
 
 @pytest.mark.extended
@@ -23,10 +25,17 @@ class Offers(ConsoleCase):
         self.page.speak("zh")
         self.addCleanup(self.page.speak, "en")
 
+    def begin(self, kind):
+        self.page.click("新建优惠")
+        self.page.click(kind)
+        self.page.see("名称", ".rule-form")
+
+    def rules(self):
+        return Rules(self.chain).source()[0]
+
     def submit(self):
         """Two clicks."""
-        self.page.settle()
-        self.page.click("提交…")
+        self.page.click("保存")
         self.page.click("提交")
         wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] > self.version)
 
@@ -46,11 +55,104 @@ class Offers(ConsoleCase):
         page.speak("zh")
         self.submit()
 
-        self.assertEqual((overlaps, self.bonus("61")), ([["¥500.00", "¥100.00", "充 ¥500 送 ¥100"]], 10000))
+        self.assertEqual((overlaps, self.bonus("61")), ([["¥500.00", "¥50.00", "¥100.00"]], 10000))
         page.move("/offers")
         self.assertEqual(page.texts(".offer-title b"), ["充500送50", "充 ¥500 送 ¥100"])
         page.look("offers-list")
         page.look("offers-list-phone", phone=True)
+
+    def test_a_top_up_gets_steps_days_a_store_and_a_term_and_shows_what_members_will_see(self):
+        page = self.page
+        self.begin("充值送金额")
+        page.type("名称", "春节充值有礼")
+        for paid, bonus in (("300", "40"), ("500", "100"), ("800", "1"), ("1000", "220")):
+            if paid != "300":
+                page.click("＋ 增加一档")
+            page.type("充值金额", paid)
+            page.type("赠送金", bonus)
+        page.click("删除第 3 行")
+        page.click("指定日期")
+        page.pick_date("开始", "2099-02-06")
+        page.pick_date("结束", "2099-02-20")
+        page.click("限期使用")
+
+        page.see("赠送金 365 天内有效 · 2099-02-06 起可用 · 活动至 2099-02-20", ".seen")
+        self.assertEqual(page.texts(".step-tiles b"), ["¥300", "¥500", "¥1,000"])
+        self.assertEqual(page.texts(".sentence small"), ["约 8.8 折", "约 8.3 折", "约 8.2 折"])
+        self.assertEqual(page.texts(".receipt, .editor .state"), [])
+        page.look("offer-top-up")
+        page.look("offer-top-up-phone", phone=True)
+        page.speak("zh")
+        page.click("部分门店")
+        page.see("请选择门店", "[aria-label=适用门店] .mistake")
+        page.click("请选择")
+        page.click(None, ".picker-choices label:last-of-type")
+        self.submit()
+
+        rule = self.rules()["top_ups"][1]
+        self.assertEqual({**rule, "id": "", "stores": len(rule["stores"])}, {
+            "id": "", "name": "春节充值有礼", "starts_at": "2099-02-06", "ends_at": "2099-02-20", "expires_days": 365,
+            "steps": [{"paid": 30000, "bonus": 4000}, {"paid": 50000, "bonus": 10000},
+                      {"paid": 100000, "bonus": 22000}], "stores": 1})
+
+    def test_a_discount_says_that_it_excludes_walk_ins_until_it_is_for_them(self):
+        page = self.page
+        self.begin("满减")
+        page.see("散客不享受")
+        page.type("门槛", "一百")
+        page.click("保存")
+        page.see("必须是金额", ".sentence .mistake")
+        page.type("门槛", "100")
+        page.click("会员和散客")
+        page.click(None, ".fold > button")
+        page.click("最多优惠")
+        page.click("星期")
+        page.look("offer-discount")
+        page.speak("zh")
+        page.click("星期")
+        page.see("¥100.00", ".quote")
+
+        self.submit()
+
+        lines = [{"sku": "CUP", "qty": 1000, "amount": 12000}]
+        self.assertEqual(self.till("0101", "quotes", walk_in=True, lines=lines)["payable"], 10000)
+        self.assertEqual(set(self.rules()["promotions"][0]), {"id", "name", "type", "steps", "walk_ins", "max_value"})
+
+    def test_two_tiers_cannot_have_one_name(self):
+        page = self.page
+        self.begin("按充值升级")
+        self.submit()
+        self.version += 1
+        self.begin("按消费升级")
+        page.type("名称", "金卡")
+
+        page.see("名称", ".text-field .mistake")
+        page.type("名称", "钻石卡")
+        self.submit()
+
+        self.assertEqual([tier["name"] for tier in self.rules()["tiers"]], ["金卡", "新等级", "钻石卡"])
+
+    def test_each_kind_has_a_form_whose_first_values_are_sound(self):
+        page = self.page
+        page.click("新建优惠")
+        kinds = wait_until(lambda: page.texts(".offer-kinds button"))
+        page.move("/offers")
+
+        for kind in (kind for kind in kinds if kind not in ("价目表", "每件特价")):  # these need a file or an article
+            page.click("新建优惠")
+            page.click(kind, ".offer-kinds button")
+            page.see("保存", ".page-actions")
+            page.settle()
+            self.assertEqual(page.texts(".mistake, .findings .danger, .rule-form code") + page.faults(), [], kind)
+            page.click("取消")
+            page.click("放弃", ".el-message-box button")
+
+    def test_an_offer_is_removed_from_its_form(self):
+        self.page.click("修改", row="充500送50")
+        self.page.click("删除…")
+        self.page.click("提交")
+
+        wait_until(lambda: not self.rules().get("top_ups"))
 
     def test_the_page_s_guide_opens_beside_it_with_its_pictures_and_links(self):
         page = self.page
@@ -61,6 +163,7 @@ class Offers(ConsoleCase):
         page.click("另一个人", ".guide button")
         page.see("双人审批", ".guide h3")
         page.look("guide-phone", phone=True)
+        page.go("/offers")
 
     def test_an_offer_that_is_ended_gives_nothing_and_moves_to_its_tab(self):
         page = self.page

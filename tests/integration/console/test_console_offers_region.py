@@ -66,7 +66,10 @@ class Pages(ConsoleCase):
         return self.number("SELECT max(version) FROM trib.rule_set")
 
     def fill(self, rule, label, text):
-        field = self.page.driver.find_element("css selector", f'[data-rule="{rule}"] [aria-label="{label}"]')
+        if not self.page.texts(f'[data-rule="{rule}"] .rule-form'):
+            self.page.click(None, f'[data-rule="{rule}"] > b + button')
+            wait_until(lambda: self.page.texts(f'[data-rule="{rule}"] .rule-form'))
+        field = self.page.driver.find_element("css selector", f'[data-rule="{rule}"] input[aria-label="{label}"]')
         field.send_keys("\ue009a\ue000", text)  # Ctrl+A first
 
     def propose(self, reason, refused=None):
@@ -270,7 +273,8 @@ class Pages(ConsoleCase):
                      json.dumps(file))
         self.page.click("Form")
         self.fill("a", "Discount", "0.2")
-        self.page.click("Remove: Birthday")
+        self.page.click(None, ".fold > button")
+        self.page.click("Birthday")
         self.page.see('when.moon: "full"', ".edited")
         file["promotions"][0]["steps"][0]["value"] = 20
         del file["promotions"][0]["when"]["birthday"]
@@ -294,6 +298,7 @@ class Pages(ConsoleCase):
         self.page.js("""for (const menu of document.querySelectorAll('.section-head select.add'))
             for (let i = 1; i < menu.length; i++)
                 menu.selectedIndex = i, menu.dispatchEvent(new Event('change', { bubbles: true }))""")
+        self.page.click(None, "[data-section=prices] li:nth-last-child(2) > b + button")
         self.page.click("Articles: Choose")  # a price for each piece must say of what
         self.page.type("Search", "CUP")
         self.page.click("CUP", ".picker-choices label")

@@ -48,8 +48,10 @@ class Packages(ConsoleCase):
         version = publish(self.chain, {**RULES, "memberships": [week]})
         self.begin_draft()
 
-        for words in ("Lowest price", "Included article"):
-            page.driver.find_element("xpath", f"//*[@data-rule='week']//option[.='{words}']").click()
+        page.click(None, "[data-rule=week] > b + button")
+        page.click("+ Add an included article")
+        page.click(None, ".fold > button")
+        page.click("Lowest price")
         page.click("Choose", "[data-rule=week] button")
         page.driver.find_element("css selector", "[data-rule=week] input[type=search]").send_keys("entry")
         page.click("entry", "[data-rule=week] label")

@@ -164,10 +164,10 @@ class FirstMonth(unittest.TestCase):
         self.page.click("完成")
         return secret
 
-    def publish(self):
+    def publish(self, button="提交…"):
         """The owner submits the draft, and it reaches the stores after the approval."""
         self.read()
-        self.page.click("提交…")
+        self.page.click(button)
         self.submit()
         self.approve()
         self.chain._wait_online_quietly()
@@ -249,7 +249,7 @@ class FirstMonth(unittest.TestCase):
             page.click(kind)
             if fields:
                 page.type(*fields)
-            self.publish()
+            self.publish(("保存", "提交审批"))
 
     def import_members(self):
         """The first submission asks for the approval, and the second one imports."""

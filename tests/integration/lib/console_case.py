@@ -572,7 +572,7 @@ class ConsoleCase(unittest.TestCase):
         self.page.see("No changes yet")
 
     def add_rule(self, section, kind):
-        """In that editor. Returns the id that the rule gets."""
+        """In that editor, which opens its fields. Returns the id that the rule gets."""
         host = self.page.driver.find_element("css selector", f"[data-section={section}]")
         host.find_element("xpath", f".//*[@class='section-head']//option[.='{kind}']").click()
         return host.find_elements("css selector", "[data-rule]")[-1].get_attribute("data-rule")

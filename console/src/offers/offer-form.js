@@ -1,0 +1,158 @@
+// The page of one offer: its fields, what members will see of it, and what it gives. It submits only this offer.
+import { ElButton, html, onMounted, ref, watch } from '../libraries.js'
+import { said, t } from '../language.js'
+import { money } from '../format.js'
+import { submitLabel } from '../goods/article-form.js'
+import { Link } from '../goods/fields.js'
+import { notifyError } from '../parts/notify.js'
+import { askToChange, changesBetween } from './change-list.js'
+import { findRule } from './draft.js'
+import { useDraft } from './editing.js'
+import { plain } from './fields.js'
+import { showHistory } from './history.js'
+import { notesOfRule } from './mistakes.js'
+import { Overlaps } from './overlaps.js'
+import { RuleFields } from './rule-form.js'
+import { idOf, kindOf, labelOf, sections, statusOf, stepsOf } from './sentences.js'
+import { write } from './source.js'
+import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
+
+const PRICING = ['promotions', 'prices', 'points', 'points_pay']
+
+const yuan = fen => money(fen ?? 0).replace(/\.00$/, '')
+
+function Step({ step: { paid, bonus, points } }) {
+  const gifts = [bonus > 0 && yuan(bonus), points > 0 && t(`${points} 积分`, `${points} points`)].filter(Boolean)
+  return html`<p><b>${yuan(paid)}</b>${t('送 ', 'Get ') + gifts.join(' + ')}</p>`
+}
+
+/* `words` are the server's, which the member's page has too. That page shows a top-up's steps as tiles. */
+function Seen({ section, rule, source, check }) {
+  const words = check.answer?.words
+  const steps = section.key === 'top_ups' ? stepsOf(rule) : []
+  const terms = words
+    ? said(words.terms)
+        .split(' · ')
+        .filter(term => !/^(充|Top up) /.test(term))
+    : []
+  const tiles = html`<div class="step-tiles">${steps.map(step => html`<${Step} step=${step} />`)}</div>`
+  const phrase = words ? said(words.phrase) : plain(section.sentence(rule), source)
+  const content = [
+    steps.length > 0 ? tiles : html`<p class="offer-tile">${labelOf(section, rule)}<b>${phrase}</b></p>`,
+    html`<small>${terms.join(' · ')}</small>`,
+  ]
+  return html`<section class="card seen" aria-busy=${check.isBusy}>
+    <h2>${t('会员看到的样子', 'What members see')}</h2>
+    ${check.answer?.mistake ? html`<p class="nothing">${t('请先改正表单中的错误。', 'Correct the form first.')}</p>` : content}
+  </section>`
+}
+
+const Ending = () =>
+  html`<p class="note warning">${t('提交后，这项优惠才会结束。', 'This offer ends only after you submit.')}</p>`
+
+/* `section` is a key of the draft's file, and `rule` the id of one of its rules. */
+export const OfferForm = {
+  props: ['section', 'rule'],
+  setup({ section: key, rule: id }) {
+    const sectionOf = () => sections().find(one => one.key === key)
+    const { mine, edited, body, rewrite, close } = useDraft()
+    const check = keepTrying(() => ({ ...body(), describe: { section: key, id } }))
+    const published = findRule(mine.before.file, sectionOf(), id)
+    const form = ref(null)
+    const isBusy = ref(false)
+    onMounted(() => form.value.querySelector('.sentence input')?.select())
+
+    /* Trials are of today and of yesterday, so they get the offer without its dates. */
+    function undatedBody() {
+      const file = structuredClone(edited.value.file)
+      const rule = findRule(file, sectionOf(), id) ?? {}
+      delete rule.starts_at
+      delete rule.ends_at
+      return { ...body(), file: write(file) }
+    }
+
+    function propose(changes, reason) {
+      const done = () => close('/offers')
+      return askToChange({ changes, source: edited.value, reason, done }).catch(notifyError)
+    }
+
+    async function submit() {
+      if (isBusy.value) return
+      isBusy.value = true
+      if (check.isBusy) await new Promise(resolve => watch(() => check.isBusy, resolve, { once: true }))
+      const rule = findRule(edited.value.file, sectionOf(), id) ?? published
+      if (check.answer?.mistake) form.value?.querySelector('.mistake')?.scrollIntoView({ block: 'center' })
+      else if (form.value) await propose(changesBetween(mine.before, edited.value), labelOf(sectionOf(), rule))
+      isBusy.value = false
+    }
+
+    const object = () => (sectionOf().isSingle ? { setting: key } : { section: key, id })
+    const remove = () =>
+      propose([{ ...object(), old: published, new: null }], t('删除：', 'Removal: ') + labelOf(sectionOf(), published))
+
+    function head(section, rule) {
+      const kind = kindOf(section, rule ?? published)
+      return html`<header class="page-head">
+        <h1>
+          <a href="#/offers">${t('优惠', 'Offers')}</a>
+          ${' / ' + (published ? labelOf(section, published) : t(`新建${kind}`, `New: ${kind}`))}
+        </h1>
+        <div class="page-actions">
+          ${
+            published &&
+            html`<${Link}
+            text=${t('修改记录', 'History')}
+            act=${() => showHistory(labelOf(section, published), object())}
+          />`
+          }
+          ${published && rule && html`<${Link} text=${t('删除…', 'Remove…')} act=${remove} />`}
+          <${ElButton} onClick=${() => (location.hash = '/offers')}>${{ default: () => t('取消', 'Cancel') }}<//>
+          <${ElButton} type="primary" aria-disabled=${isBusy.value} onClick=${submit}>${{ default: submitLabel }}<//>
+        </div>
+      </header>`
+    }
+
+    return () => {
+      const [section, source] = [sectionOf(), edited.value]
+      const rule = findRule(mine.file, section, id)
+      const notes = notesOfRule(check.answer, source.file, section, id)
+      const isEnding = published && statusOf(published) !== 'ended' && (!rule || statusOf(rule) === 'ended')
+      const elsewhere = { ...check, answer: !notes.some(note => note.isMistake) && { mistake: check.answer?.mistake } }
+      const trial = { rules: undatedBody, source }
+      return html`<section class="page editor">
+        ${head(section, rule)}
+        <div class="stack findings" aria-live="polite" aria-busy=${check.isBusy}>
+          <${Findings} of=${elsewhere} file=${source.file} />
+          ${isEnding && html`<${Ending} />`}
+        </div>
+        <div class="offer-columns">
+          <div
+            class="stack"
+            ref=${form}
+            data-rule=${rule && idOf(section, rule)}
+            onInput=${rewrite}
+            onChange=${rewrite}
+            onClick=${rewrite}
+          >
+            ${rule && html`<${RuleFields} ...${{ source, section, rule, notes }} />`}
+          </div>
+          ${
+            rule &&
+            html`<div class="stack">
+              ${key !== 'account_types' && html`<${Seen} ...${{ section, rule, source, check }} />`}
+              <${Overlaps} check=${check} source=${source} only=${id} />
+              ${PRICING.includes(key) && html`<${ReceiptTrial} ...${trial} covered=${rule} />`}
+              ${
+                ['promotions', 'prices', 'top_ups'].includes(key) &&
+                html`<${DayTrial}
+                ...${trial}
+                isUndated=${true}
+              />`
+              }
+            </div>`
+          }
+        </div>
+      </section>`
+    }
+  },
+}
