@@ -152,7 +152,8 @@ function storeRow(part, from, article, first) {
   const old = rowOfStores(article, part)
   const { cells } = old ? following(old, article, first) : first
   const isSwitched = part.isOnSale !== isOnSale({ cells })
-  const priced = old || part.price_yuan.trim() ? part : { price_yuan: cells.price_yuan ?? '' }
+  const isPriced = old ? hasNewAmount(part, 'price_yuan', old.cells) || isSwitched : part.price_yuan.trim()
+  const priced = isPriced ? part : { ...part, price_yuan: cells.price_yuan ?? '' }
   return withCells(
     { name: { sku: first.name.sku, stores: storesCell(part.stores, part.key) }, cells },
     { ...priceCells(priced, from, cells), ...(isSwitched && { on_sale: part.isOnSale ? 'yes' : 'no' }) },

@@ -132,7 +132,8 @@ export function More({ draft, view, remove }) {
     html`<${Check} label=${label} isChecked=${draft[name]} set=${isChecked => (draft[name] = isChecked)} />`
   function setOnSale(isOn) {
     draft.on_sale = isOn
-    for (const row of draft.storeRows) row.isOnSale &&= isOn
+    if (!isOn) view.switchedOff = draft.storeRows.filter(row => row.isOnSale)
+    for (const row of view.switchedOff ?? []) row.isOnSale = isOn
   }
   const summary = t('条码、单位、库存、积分兑换、英文名称', 'Barcodes, unit, stock, points, English name')
   return html`<${Fold} of=${view} name="more" title=${t('更多', 'More')} summary=${summary}>

@@ -131,7 +131,8 @@ export function listingRows(draft, group, { rows }) {
     const added = hasAll ? usual.filter(sku => !old.includes(sku)) : []
     const at = listed.findIndex(sku => skus.includes(sku))
     if (at < 0 || (!isReordered && added.length === 0)) return row
-    const ordered = skus.filter(sku => listed.includes(sku) || added.includes(sku))
+    const own = [...listed.filter(sku => skus.includes(sku)), ...added]
+    const ordered = isReordered || added.includes(skus[0]) ? skus.filter(sku => own.includes(sku)) : own
     return withCells(row, {
       options: listed
         .filter(sku => !skus.includes(sku))

@@ -69,8 +69,10 @@ const OWN_CELLS = ['price_yuan', 'next_price_yuan', 'next_from', 'on_sale']
 
 /* A store's row is a whole one. It follows each change of the first row's cells that it shared, except for its own. */
 export function following(row, oldFirst, first) {
+  // One that only excludes its stores follows the price too, and is recognised by that.
+  const isOwn = key => OWN_CELLS.includes(key) && !(key === 'price_yuan' && !isOnSale(row))
   const shared = Object.keys({ ...oldFirst.cells, ...first.cells }).filter(
-    key => !OWN_CELLS.includes(key) && row.cells[key] === oldFirst.cells[key],
+    key => !isOwn(key) && row.cells[key] === oldFirst.cells[key],
   )
   return withCells(row, Object.fromEntries(shared.map(key => [key, first.cells[key]])))
 }

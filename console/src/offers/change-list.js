@@ -84,8 +84,10 @@ export const whenRulesApply = () =>
  * `source` has the names of what they refer to, and done() follows their proposal. */
 export async function askToChange({ changes, source, reason: usualReason, done }) {
   if (changes.length === 0) return notify(t('还没有任何修改。', 'Nothing has changed yet.'))
+  const address = location.hash
   const body = await bodyOf(changes)
   const preview = await send({ ...body, reason: 'preview', dry_run: true }, source)
+  if (location.hash !== address) return // the user has given the form up meanwhile
   const finish = answer => {
     notifyResult(answer)
     return done()

@@ -250,7 +250,7 @@ export const Editor = {
           ${isOutdated && html`<p class="note warning">${t(REFUSALS.version.zh, REFUSALS.version.en)}</p>`}
         </div>
         <div class=${props.isCatalog ? 'stack' : 'columns'}>
-          <section class="card" onInput=${rewrite} onChange=${rewrite} onClick=${rewrite}>
+          <section class="card" onInput=${rewrite} onChange=${rewrite} onKeyup=${rewrite} onClick=${rewrite}>
             ${
               isWhole &&
               html`<div class="section-head">

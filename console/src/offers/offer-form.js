@@ -131,7 +131,7 @@ export const OfferForm = {
             ref=${form}
             data-rule=${rule && idOf(section, rule)}
             onInput=${rewrite}
-            onChange=${rewrite}
+            onChange=${rewrite} onKeyup=${rewrite}
             onClick=${rewrite}
           >
             ${rule && html`<${RuleFields} ...${{ source, section, rule, notes }} />`}

@@ -38,7 +38,7 @@ function Effect({ of: { rule, meets, steps }, nameOf, isBusy }) {
   return html`<section class="card overlaps" aria-busy=${isBusy}>
     <h2>${t('活动期间实际赠送', 'What a top-up gets')}</h2>
     <${DataTable} id=${step => step.paid} rows=${steps} columns=${columns} />
-    <p class="hint">${how}</p>
+    <p class="hint">${how + t('上表以同时符合这些活动条件的充值为例。', ' The table is for a top-up that meets all of them.')}</p>
   </section>`
 }
 

@@ -5,6 +5,7 @@ import { notifyError } from '../parts/notify.js'
 
 const SEARCH_FROM = 9 // choices
 const FOUND_MAX = 100 // choices that are listed, if there is a search
+const INCOMPLETE = '?' // the server refuses it as a date
 const NAMED_MAX = 4 // of the chosen values, while the list is closed
 
 /* The value is "2026-12-01" or "2026-12-01T09:00". A field of the kind `day` has no time. */
@@ -13,9 +14,20 @@ export function DatePicker({ field: { of, key, kind, label } }) {
   function set(newDate, newTime) {
     of[key] = newTime ? `${newDate}T${newTime}` : newDate
   }
+  // A date that is incomplete or impossible is empty for the browser, which sends no event for it.
+  function onDate({ target: { value, validity } }) {
+    const typed = value || (validity.badInput ? INCOMPLETE : '')
+    if (typed !== date) set(typed, time)
+  }
   const timeLabel = t(`${label}：时刻（选填）`, `${label}: time (optional)`)
   return html`<span class="field dates">
-    <input type="date" aria-label=${label} value=${date} onInput=${({ target }) => set(target.value, time)} />
+    <input
+      type="date"
+      aria-label=${label}
+      value=${date === INCOMPLETE ? '' : date}
+      onInput=${onDate}
+      onKeyup=${onDate}
+    />
     ${
       kind !== 'day' &&
       html`<input

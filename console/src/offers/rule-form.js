@@ -2,12 +2,12 @@
 import { html, reactive } from '../libraries.js'
 import { t } from '../language.js'
 import { Check, Fold, Link } from '../goods/fields.js'
-import { Sentence, field, plain } from './fields.js'
+import { Remove, Sentence, field, plain } from './fields.js'
 import { describe, includedArticle, includesOf, isObject, labelOf, positionOf, stepsOf } from './sentences.js'
 
 function isPresent(rule, clause) {
   const [of, key] = positionOf(rule, clause)
-  return isObject(of) && key in of
+  return isObject(of) && of[key] !== undefined && of[key] !== null
 }
 
 function addClause(rule, { path, first }) {
@@ -30,12 +30,12 @@ const fieldOf = (rule, clause) => field(...positionOf(rule, clause), clause.kind
  * rule gets those rows and choices for which its section has clauses. */
 function usualRows(section, rule) {
   const [lasting, limited] = [t('长期有效', 'No end'), t('限期使用', 'Limited')]
-  const limit = (title, path) => [title, t('不限', 'No limit'), { [path]: t('限量', 'Limited') }]
+  const limit = (title, path, usual) => [title, usual || t('不限', 'No limit'), { [path]: t('限量', 'Limited') }]
   const own = (title, path, usual) => [title, usual, { [path]: t('自定义', 'Other') }]
   const coupon = [
     [t('领券后', 'A coupon has'), lasting, { 'issue.days': limited }],
     limit(t('发券总数', 'Coupons in all'), 'issue.limit'),
-    limit(t('每人限领', 'Per member'), 'issue.per_member'),
+    limit(t('每人限领', 'Per member'), 'issue.per_member', rule.issue?.code && t('每人 1 张', 'One')),
   ]
   const articles = { categories: t('指定分类', 'Some categories'), sku: t('指定商品', 'Some articles') }
   const stores = { stores: t('部分门店', 'Some stores'), regions: t('按区域', 'By region') }
@@ -75,9 +75,15 @@ function UsualRow({ rule, source, row: { title, none, words, clauses }, notes })
   const isChosen = clause => isPresent(rule, clause) && rule[clause.path] !== false
   const chosen = clauses.filter(isChosen)
   const choose = wanted => () => {
-    for (const clause of clauses.filter(other => other !== wanted)) removeClause(rule, clause)
-    if (wanted && !isChosen(wanted)) addClause(rule, wanted)
+    if (wanted && isChosen(wanted)) return
+    for (const clause of clauses) removeClause(rule, clause)
+    if (wanted) addClause(rule, wanted)
   }
+  // A file may have several of them, which must all hold.
+  const among = one => [
+    html`<${Remove} what=${one.title} remove=${() => removeClause(rule, one)} />`,
+    one !== chosen.at(-1) && t('且', 'and'),
+  ]
   const unit = ({ path }) => (/days$/.test(path) ? [t(' 天', ' days')] : [])
   const excludesWalkIns = chosen.length === 0 && clauses.some(({ path }) => path === 'walk_ins')
   return html`<div class="condition" role="group" aria-label=${title}>
@@ -96,6 +102,7 @@ function UsualRow({ rule, source, row: { title, none, words, clauses }, notes })
         .map(
           one => html`<span key=${one.path}>
             <${Sentence} of=${[fieldOf(rule, one), ...unit(one)]} source=${source} />
+            ${chosen.length > 1 && among(one)}
           </span>`,
         )}
       ${excludesWalkIns && html`<small>${t('散客不享受', 'Walk-in customers do not get it')}</small>`}
@@ -113,7 +120,7 @@ function dateField(rule, { path, title }, kind) {
       return rule[path]
     },
     set value(text) {
-      if (/^\d/.test(text)) rule[path] = text
+      if (text) rule[path] = text
       else delete rule[path]
     },
   }
@@ -121,13 +128,17 @@ function dateField(rule, { path, title }, kind) {
 }
 
 function Dates({ rule, view, clauses, notes }) {
-  const isDated = view.isDated || DATES.some(key => key in rule)
+  const isDated = view.isDated || DATES.some(key => rule[key])
   const hasTimes = view.hasTimes || DATES.some(key => /[T ]/.test(rule[key] ?? ''))
   const [starts, ends] = clauses.map(clause => dateField(rule, clause, hasTimes ? 'moment' : 'day'))
   const choose = wanted => () => {
     Object.assign(view, { isDated: wanted, hasTimes: wanted && view.hasTimes })
     if (!wanted) DATES.forEach(key => delete rule[key])
   }
+  const lacking = [
+    !rule.starts_at && t('不填开始日期即立即开始', 'Without a start, it begins now'),
+    !rule.ends_at && t('不填结束日期即长期有效', 'Without an end, it goes on'),
+  ].filter(Boolean)
   const couponEnd = t(
     '结束后，会员手中的这种券也不能再用。',
     'After its end, members cannot use the coupons that they have.',
@@ -139,8 +150,8 @@ function Dates({ rule, view, clauses, notes }) {
       <${Choice} words=${t('指定日期', 'On some days')} isChosen=${isDated} choose=${choose(true)} />
       ${isDated && html`<${Sentence} of=${[starts, t('至', 'to'), ends]} />`}
       ${isDated && !hasTimes && html`<${Link} text=${t('指定时刻', 'Add times')} act=${() => (view.hasTimes = true)} />`}
-      ${isDated && !('ends_at' in rule) && html`<small>${t('不填结束日期即长期有效', 'Without an end, it goes on')}</small>`}
-      ${isObject(rule.issue) && 'ends_at' in rule && html`<small>${couponEnd}</small>`}
+      ${isDated && html`<small>${lacking.join(t('，', '. '))}</small>`}
+      ${isObject(rule.issue) && rule.ends_at && html`<small>${couponEnd}</small>`}
       <${Notes} notes=${notes} at=${DATES} />
     </div>
   </div>`
@@ -251,12 +262,13 @@ export const RuleFields = {
   props: ['source', 'section', 'rule', 'notes'],
   setup(props) {
     const view = reactive({ open: [], isDated: false, hasTimes: false })
+    const isCoupon = props.rule.group === 'coupon' // without that group, every member would get its discount
     return () => {
       const { source, section, rule, notes = [] } = props
       const rows = usualRows(section, rule)
       const dates = section.clauses.filter(clause => DATES.includes(clause.path))
       const isUsual = one => dates.includes(one) || rows.some(row => row.clauses.includes(one))
-      const fits = one => !one.path.startsWith('issue.') || rule.group === 'coupon' || isPresent(rule, one)
+      const fits = ({ path }) => (path === 'group' ? !isCoupon : !path.startsWith('issue.') || isObject(rule.issue))
       const rare = section.clauses.filter(one => !isUsual(one) && fits(one))
       const isPlaced = ({ path }) =>
         /^(name|(steps|includes)\.\d)/.test(path) ||

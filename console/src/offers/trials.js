@@ -311,7 +311,10 @@ const Costs = ({ costs, source, isUndated }) =>
         <p class="hint">
           ${
             isUndated
-              ? t('假设这项优惠当天已在进行。', 'This assumes that the offer was running on that day.')
+              ? t(
+                  '不看这项优惠的起止日期，其他条件照常。新等级和新优惠券在这里不产生成本。',
+                  'This ignores only the offer’s dates. A new tier or coupon costs nothing here.',
+                )
               : t(
                   '每张小票沿用原来的时间、等级和优惠券，所以以后才开始的规则、新等级和新优惠券在这里不产生成本。',
                   'Each receipt keeps its time, tier and coupons. ' +

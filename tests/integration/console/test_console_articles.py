@@ -257,6 +257,10 @@ class Forms(ArticlesCase):
 
     def test_a_store_that_does_not_sell_an_article_stays_so_when_it_returns_to_sale(self):
         self.begin("sku,name,category,price_yuan,on_sale,stores\n1,拿铁,咖啡,24,no,\n1,拿铁,咖啡,24,no,0102\n")
+        self.edit("拿铁")
+        self.page.type("售价（元）", "25")
+        self.save()
+        self.page.see("¥25.00", ".articles")
 
         self.page.click("在售：拿铁")
         self.confirm()

@@ -118,6 +118,22 @@ class Offers(ConsoleCase):
         self.assertEqual(self.till("0101", "quotes", walk_in=True, lines=lines)["payable"], 10000)
         self.assertEqual(set(self.rules()["promotions"][0]), {"id", "name", "type", "steps", "walk_ins", "max_value"})
 
+    def test_an_impossible_start_is_a_mistake_and_a_pressed_choice_drops_no_condition(self):
+        page = self.page
+        rule = {"id": "gold", "name": "金卡九折", "type": "percentage", "value": 10, "tiers": ["gold"], "walk_ins": True}
+        self.version = publish(self.chain, {**RULES, "promotions": [rule]})
+        page.move("/offers")
+        page.click("修改", row="金卡九折")
+        page.click("会员和散客")
+        page.click("指定日期")
+
+        page.driver.find_element("css selector", "input[aria-label=开始]").send_keys("02")
+        page.see("开始", "[aria-label=活动时间] .mistake")
+        page.pick_date("开始", "2099-02-28")
+        self.submit()
+
+        self.assertEqual(self.rules()["promotions"], [{**rule, "starts_at": "2099-02-28"}])
+
     def test_two_tiers_cannot_have_one_name(self):
         page = self.page
         self.begin("按充值升级")
