@@ -234,11 +234,14 @@ static bool read_yes(struct reader *r, enum column c, bool fallback)
 
 static size_t separator_len(const char *text)
 {
-	static const char *const separators[] = { " ", ",", ";", "|", "，", "；", "、", "\u3000" };
+	static const char *const wide[] = { "，", "；", "、", "\u3000" };
 
-	for (size_t i = 0; i < sizeof(separators) / sizeof(separators[0]); i++) {
-		if (strncmp(text, separators[i], strlen(separators[i])) == 0)
-			return strlen(separators[i]);
+	/* A host reads the catalog between two sales, and calls this for each byte of each barcode. */
+	if ((unsigned char)*text < 0x80)
+		return *text == ' ' || *text == ',' || *text == ';' || *text == '|';
+	for (size_t i = 0; i < sizeof(wide) / sizeof(wide[0]); i++) {
+		if (strncmp(text, wide[i], strlen(wide[i])) == 0)
+			return strlen(wide[i]);
 	}
 	return 0;
 }
@@ -302,10 +305,12 @@ static void note_barcode(struct reader *r, const char *code)
 /* `store` is "" for the general row. */
 static void note_sku(struct reader *r, const char *store)
 {
-	char key[2 * CODE_MAX_BYTES + 2];
+	char pair[2 * CODE_MAX_BYTES + 2];
+	const char *key = *store == '\0' ? r->cells[COLUMN_SKU] : pair;
 	int before;
 
-	snprintf(key, sizeof(key), "%.64s\n%.64s", r->cells[COLUMN_SKU], store);
+	if (key == pair)
+		snprintf(pair, sizeof(pair), "%.64s\n%.64s", r->cells[COLUMN_SKU], store);
 	before = (int)json_integer_value(json_object_get(r->skus, key));
 	if (before == 0)
 		note(r, r->skus, key, r->line);
