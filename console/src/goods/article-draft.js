@@ -142,7 +142,8 @@ function editedCells(draft, first, catalog, old) {
   for (const key of Object.keys(FLAGS).filter(isEdited)) cells[key] = draft[key] ? 'yes' : 'no'
   if (isEdited('barcodes')) cells.barcodes = barcodesIn(draft.barcodes).join(' ')
   if (isEdited('options')) cells.options = draft.options && (draft.options.join(';') || '-')
-  return { ...cells, ...(isEdited('category') && categoryCells(catalog.categories, readText(draft.category))) }
+  const home = categoryCells(catalog.categories, readText(draft.category))
+  return { ...cells, ...(isEdited('category') && home.category !== old.category && home) }
 }
 
 const storesCell = (stores, old) => (old && String(storesIn(old)) === String(stores) ? old : stores.join(' '))

@@ -4,7 +4,7 @@
 // them.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
-import { categoriesIn, categoryName } from './catalog-file.js'
+import { categoriesIn, categoryName, inLanguage } from './catalog-file.js'
 import { Amount, Check, Link, Mistake, Text } from './fields.js'
 import { YUAN_MISTAKE, bytesOf, categoryCells, following, isOption, readText, readYuan, withCells } from './rows.js'
 
@@ -36,7 +36,8 @@ export const optionsFor = (groups, category) =>
 /* An option that `isOwn` is for no category, although others of its group are: only articles that list it get it. */
 const optionDraft = ({ sku, cells }, group) => ({
   sku,
-  name: cells.name ?? '',
+  column: cells.name_en ? t('name', 'name_en') : 'name',
+  name: inLanguage(cells.name, cells.name_en) ?? '',
   price: cells.price_yuan ?? '',
   isOwn: group?.categories.length > 0 && !cells.option_for,
   mistakes: {},
@@ -107,7 +108,7 @@ export function groupRows(draft, group, categories) {
     })
   return filledOptions(draft).flatMap(option => {
     const old = group?.options.find(({ sku }) => sku === option.sku)
-    const own = { name: readText(option.name), price_yuan: readYuan(option.price, old?.cells.price_yuan) }
+    const own = { [option.column]: readText(option.name), price_yuan: readYuan(option.price, old?.cells.price_yuan) }
     const first = withCells(old?.rows[0] ?? { name: { sku: option.sku } }, {
       category: (old ?? group?.options[0])?.cells.category,
       ...own,
@@ -181,8 +182,8 @@ function OptionRow({ draft, option, at }) {
         at > 0 &&
         !hasOwn &&
         html`<${Link}
-        text=${t('设为默认', 'Preset')}
-        label=${t(`设为默认：第 ${n} 项`, `Preset option ${n}`)}
+        text=${t('设为默认', 'Make first')}
+        label=${t(`设为默认：第 ${n} 项`, `Make first: option ${n}`)}
         act=${preset}
       />`
       }

@@ -58,9 +58,12 @@ export const nameOf = ({ cells }) => inLanguage(cells.name, cells.name_en)
 export const isOption = ({ cells }) => Boolean(cells.option_for || cells.option_group)
 export const isOnSale = ({ cells }) => isYes('on_sale', cells.on_sale ?? '')
 
-/* The cells of a row in the category that the user has typed: one that has this name or id, or else a new one. */
+/* The cells of a row in the category that the user has typed: one that has this name in either language or this id, or
+ * else a new one. */
 export function categoryCells(categories, typed) {
-  const [id, names] = [...categories].find(([other]) => categoryName(categories, other) === typed) ?? [typed]
+  const all = typed ? [...categories] : []
+  const [id, names] = all.find(([other]) => categoryName(categories, other) === typed) ??
+    all.find(([, { name, nameEn }]) => [name, nameEn].includes(typed)) ?? [typed]
   const known = names ?? categories.get(id)
   return { category: id, category_name: known?.isNamed ? known.name : '', category_name_en: known?.nameEn ?? '' }
 }

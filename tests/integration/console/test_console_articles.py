@@ -315,6 +315,18 @@ class Forms(ArticlesCase):
 
         self.assertEqual(self.articles()["拿铁"]["options"], ["4"])
 
+    def test_another_language_changes_no_field_of_an_open_form(self):
+        self.begin("sku,name,category,price_yuan,category_name,category_name_en\n1,拿铁,C1,24,咖啡,Coffee\n")
+        self.edit("拿铁")
+
+        self.page.speak("en")
+        self.page.type("Price (yuan)", "25")
+
+        self.page.see("¥24 → ¥25", ".summary")
+        self.assertEqual(self.page.text(".summary"), "拿铁 ¥24 → ¥25.")
+        self.page.speak("zh")
+        self.save()
+
     def test_a_category_keeps_its_name_without_the_article_that_had_it(self):
         self.begin("sku,name,category,price_yuan,category_name\n1,拿铁,C1,24,咖啡\n2,美式,C1,18,\n")
         self.page.click("选择 拿铁", "input")
