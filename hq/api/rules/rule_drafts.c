@@ -429,6 +429,7 @@ static void begin(struct call *c, bool is_to_store)
 			      "next_version", (json_int_t)rules_next_version(c->h));
 	n_drafts++;
 	n_days += d->day != NULL;
+	call_set(c, "needs_stores", json_boolean(d->describe != NULL));
 	call_query(c, via_reader, STATEMENT(base_source), on_base);
 }
 

@@ -1,9 +1,9 @@
 -- include: hq/api/rules/rules.sql
 
--- name: base_source(lists_of_version, lists_of_proposal, describe)
+-- name: base_source(lists_of_version, lists_of_proposal, needs_stores)
 -- The source of a published or proposed rule set, whose price lists a draft may use; and the stores, if it is to
 -- describe a rule. Either may be null.
-SELECT {RULE_SOURCE}, CASE WHEN @describe::jsonb IS NOT NULL THEN book.offer_stores() END
+SELECT {RULE_SOURCE}, CASE WHEN @needs_stores::bool THEN book.offer_stores() END
 FROM (SELECT) one
 LEFT JOIN (
 	SELECT source, parts
