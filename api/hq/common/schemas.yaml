@@ -616,7 +616,7 @@ components:
         properties:
           code:
             type: string
-            enum: [above_balance_max, irreversible, never_sold, voids_coupons, holds_renewals, odd_price]
+            enum: [above_balance_max, irreversible, never_sold, voids_coupons, holds_renewals, odd_price, odd_offer]
           text: {$ref: '#/components/schemas/Text'}
 
     Campaign:

@@ -490,6 +490,10 @@ static bool describe_prices(const struct article *a, char text[FINDING_BYTES])
 		snprintf(text, FINDING_BYTES,
 			 "members pay %s for '%s', less than half of its price, %s",
 			 yuan(a->member_price, low), name, yuan(a->price, high));
+	else if (a->price != ARTICLE_NO_AMOUNT && a->member_price > a->price && a->stores == NULL)
+		snprintf(text, FINDING_BYTES,
+			 "the member price of '%s', %s, is above its price, %s", name,
+			 yuan(a->member_price, high), yuan(a->price, low));
 	else if (a->member_price != ARTICLE_NO_AMOUNT && a->member_price < a->cost)
 		snprintf(text, FINDING_BYTES, "members pay %s for '%s', less than its cost, %s",
 			 yuan(a->member_price, low), name, yuan(a->cost, high));

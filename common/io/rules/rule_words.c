@@ -200,6 +200,7 @@ static const struct {
 	  "“$2”的会员价 $1 不到售价 $3 的一半" },
 	{ "members pay * for '*', less than its cost, *", "“$2”的会员价 $1 低于成本 $3" },
 	{ "'*' sells for *, less than its cost, *", "“$1”的售价 $2 低于成本 $3" },
+	{ "the member price of '*', *, is above its price, *", "“$1”的会员价 $2 高于售价 $3" },
 	{ "* more articles have such prices", "另有 $1 种商品的价格同样可疑" },
 	{ "names no rule, setting, row or cell", "没有指明规则、设置、商品或单元格" },
 	{ "must be null, a rule with this id, or trimmed text for each cell",

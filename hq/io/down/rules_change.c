@@ -361,6 +361,71 @@ static void find_odd_prices(struct change *c)
 	json_decref(skus);
 }
 
+/* The rule at a position such as "promotions[3].steps[0]", or NULL. */
+static const struct rule_def *def_at(const struct rule_file *f, const char *position)
+{
+	char own[RULE_POSITION_BYTES];
+
+	for (size_t i = 0; i < f->n_defs + f->set->n_top_ups; i++) {
+		size_t len = strlen(rule_file_position(f, &f->defs[i], own));
+
+		if (strncmp(position, own, len) == 0 &&
+		    (position[len] == '.' || position[len] == '\0'))
+			return &f->defs[i];
+	}
+	return NULL;
+}
+
+static bool is_changed(const struct change *c, const char *id)
+{
+	json_t *change;
+	size_t i;
+
+	json_array_foreach(c->applied, i, change)
+	{
+		if (strcmp(json_text(change, "id"), id) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void add_odd_offer(void *change, const struct rule_finding *finding)
+{
+	struct change *c = change;
+	const struct rule_file *f = c->drafts[0].file;
+	const struct rule_def *def = json_array_size(c->warnings) < RULES_CHANGES_SHOWN ?
+					     def_at(f, finding->position) :
+					     NULL;
+	char zh[RULE_TEXT_BYTES];
+
+	if (def == NULL || !is_changed(c, def->id))
+		return;
+	(void)json_array_append_new(
+		c->warnings,
+		json_pack("{s:s, s:{s:o, s:o}}", "code", "odd_offer", "text", "zh",
+			  json_sprintf("“%s”：%s", rule_file_name(f, "rule", def->id, true),
+				       rule_words_zh(finding->text, zh)),
+			  "en",
+			  json_sprintf("“%s”: %s", rule_file_name(f, "rule", def->id, false),
+				       finding->text)));
+}
+
+/* What a check says of the changed offers, such as that one gives the goods away. */
+static void find_odd_offers(struct change *c)
+{
+	json_t *change;
+	size_t i;
+
+	json_array_foreach(c->applied, i, change)
+	{
+		if (*json_text(change, "section") == '\0')
+			continue;
+		if (rule_findings(c->drafts[0].file, PRICING_WHOLE, add_odd_offer, c) < 0)
+			abort();
+		return;
+	}
+}
+
 /* A change without effect is left out. The approver could not see it, and it might have one later. */
 static void describe(struct change *c)
 {
@@ -377,6 +442,7 @@ static void describe(struct change *c)
 	c->result.top = (ProtobufCBinaryData){ c->top.len, c->top.data };
 	c->names = rule_names_list(d->file);
 	find_odd_prices(c);
+	find_odd_offers(c);
 }
 
 static void work(void *job)

@@ -190,11 +190,11 @@ class Files(unittest.TestCase):
             self.assertRegex(output, note + "\n")
 
     def test_a_check_names_absurd_prices(self):
-        path = write_rules(self.folder, "名称,售价,会员价,进价\n礼篮,398,0.01,\n桃子,13,12,5\n毛巾,2,,20\n")
+        path = write_rules(self.folder, "名称,售价,会员价,进价\n礼篮,398,0.01,\n桃子,13,12,5\n毛巾,2,,20\n杯,28,99,\n")
 
         _, output = tribctl("rules", "check", path, language="zh_CN.UTF-8")
 
-        self.assertRegex(output, "(?s)“礼篮”的会员价 .*0.01 不到售价 .*398.* 的一半.*“毛巾”的售价 .* 低于成本")
+        self.assertRegex(output, "(?s)“礼篮”的会员价 .*0.01 不到售价 .*398.* 的一半.*“毛巾”的售价 .* 低于成本.*“杯”.*高于售价")
         self.assertNotIn("桃子", output)
 
     def test_a_check_names_an_offer_by_quantity_that_has_only_options(self):
