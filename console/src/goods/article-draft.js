@@ -178,7 +178,7 @@ export function articleRows(draft, catalog, article, newSku) {
   const first = withCells({ name: { sku, stores }, cells: article?.cells }, cells)
   return [
     first,
-    ...draft.storeRows.map(row => storeRow(row, draft.from, article, first)),
+    ...draft.storeRows.filter(row => row.stores.length > 0).map(row => storeRow(row, draft.from, article, first)),
     ...groups.flatMap(group => groupRows(group, undefined, catalog.categories)),
   ]
 }

@@ -138,6 +138,7 @@ export const ArticleForm = {
     const changesWith = newSku =>
       catalogChanges(source, article?.rows ?? [], articleRows(draft, catalog, article, newSku))
     const summary = computed(() => (article ? changesWith() : []))
+    const isTwin = computed(() => catalog.rows.some(row => row.cells.name === draft.name && row.name.sku !== sku))
     const newDetails = () => ({
       ...view.picture,
       ...(readText(view.description) !== savedDescription() && { description: readText(view.description) }),
@@ -228,6 +229,7 @@ export const ArticleForm = {
             </datalist>
           </div>
           <${Mistake} text=${view.mistakes.picture} />
+          ${isTwin.value && html`<p class="note warning">${t('已有同名的商品。', 'Another article has this name.')}</p>`}
           <div class="field-row">
             ${amount('price_yuan', t('售价（元）', 'Price (yuan)'), t('收银时输入', 'Open price'))}
             ${amount('member_price_yuan', t('会员价（元）', 'Member price'))}

@@ -109,6 +109,10 @@ function Columns({ columns, choose }) {
   </fieldset>`
 }
 
+const LacksColumn = () => html`<p class="note warning imported" role="status">
+  ${t('请在下面选择哪一列是名称、哪一列是售价。', 'Choose below which column has the name, and which the price.')}
+</p>`
+
 const Choices = ({ chooseSheet, choosePictures }) => html`<div class="stack">
   <p>
     <label class="file">
@@ -154,7 +158,7 @@ export const ArticleImport = {
     async function chooseSheet({ target }) {
       const [file] = target.files
       if (!file) return
-      Object.assign(view, { file: new File([await file.arrayBuffer()], file.name), chosen: {} })
+      Object.assign(view, { file: new File([await file.arrayBuffer()], file.name) })
       target.value = ''
       await convert()
     }
@@ -182,11 +186,21 @@ export const ArticleImport = {
     }
 
     return () => {
+      const keys = view.read?.columns?.map(column => column.key)
+      const lacksColumn = keys && !(keys.includes('name') && keys.includes('price_yuan'))
       const replaceLabel = t('删除表格中没有的商品', 'Remove the articles that the file lacks')
       return html`<section class="card object-form import" aria-busy=${view.isBusy}>
         <h2>${t('导入', 'Import')}</h2>
         <${Choices} ...${{ chooseSheet, choosePictures }} />
-        ${view.read && html`<${Imported} of=${view.read} effect=${countsInWords(changes.value)} />`}
+        ${
+          view.read &&
+          (lacksColumn
+            ? html`<${LacksColumn} />`
+            : html`<${Imported}
+          of=${view.read}
+          effect=${countsInWords(changes.value)}
+        />`)
+        }
         ${view.read?.columns && html`<${Columns} columns=${view.read.columns} choose=${choose} />`}
         ${
           view.read?.catalog &&

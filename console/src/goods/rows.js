@@ -3,6 +3,7 @@
 // A row is `{name, cells}`. Its name is `{sku, stores?}`, and its cells are the others that are not empty, by heading.
 import { cellsOf } from '../csv.js'
 import { t } from '../language.js'
+import { plainNumber } from '../parts/amounts.js'
 import { newId } from '../parts/new-id.js'
 import {
   NEW_CATALOG,
@@ -153,7 +154,7 @@ export const YUAN_MISTAKE = () => t('请填写金额，如 26 或 26.50。', 'En
 
 /* The cell for a typed amount, which is `old` if that is the same amount; or null. */
 export function readYuan(typed, old) {
-  const text = typed.normalize('NFKC').replace(/^\s*¥|元\s*$|\s/g, '')
+  const text = plainNumber(typed)
   if (text && !/^\d{1,7}(\.\d{1,2})?$/.test(text)) return null
   return text && old && Number(text) === Number(old) ? old : text
 }

@@ -10,10 +10,14 @@ import { notify } from '../parts/notify.js'
 import { proposalStatus } from '../parts/proposal.js'
 import { user } from '../session.js'
 import { ChangeFacts, conflictInWords } from './change-words.js'
+import { tiersOf } from './names.js'
 import { idOf, isObject, rulesOf, sections } from './sentences.js'
 
 const BODY_MAX_BYTES = 2 ** 19 // half of the server's limit, because base64 is longer
 const PART_BYTES = 16_384
+
+/* The fields by which a change names a rule. */
+export const objectOf = (section, id) => (section.isSingle ? { setting: section.key } : { section: section.key, id })
 
 /* One change for each key whose values differ. Both are Maps, and `nameOf(key)` gives the change's name. */
 const differences = (before, after, nameOf) =>
@@ -28,16 +32,27 @@ function settingsOf(file, lists) {
   return new Map([...own, ...counter.map(([key, value]) => ['counter.' + key, value])])
 }
 
-/* Both are `{file, lists}`. No form reorders rules, so this ignores their order. */
-export function changesBetween(before, after) {
+/* A tier's place is its rank. `placed` is the id of the one that the user has placed, if any. */
+function withRank(changes, before, after, placed) {
+  const [was, now] = [before, after].map(source => tiersOf(source).ids())
+  const below = ids => ids[ids.indexOf(placed) - 1]
+  if (!now.includes(placed) || (was.includes(placed) && below(was) === below(now))) return changes
+  const [name, place] = [{ section: 'tiers', id: placed }, { after: below(now) ? { id: below(now) } : null }]
+  const own = changes.find(({ section, id }) => section === name.section && id === placed)
+  return [...changes.filter(change => change !== own), { ...name, ...own, ...place }]
+}
+
+/* Both are `{file, lists}`. This ignores the order of rules, except for the rank of the tier `placed`. */
+export function changesBetween(before, after, placed) {
   const lists = sections().filter(section => !section.isSingle)
   const texts = [before, after].map(catalogOf)
   const byId = ({ file }, section) => new Map(rulesOf(file, section).map(rule => [idOf(section, rule), rule]))
-  return [
+  const changes = [
     ...(texts[0] === texts[1] ? [] : rowChanges(...texts.map(text => readRows(text)))),
     ...lists.flatMap(one => differences(byId(before, one), byId(after, one), id => ({ section: one.key, id }))),
     ...differences(settingsOf(before.file, lists), settingsOf(after.file, lists), setting => ({ setting })),
   ]
+  return withRank(changes, before, after, placed)
 }
 
 const slices = (bytes, size) =>

@@ -5,8 +5,8 @@ import { count, money } from '../format.js'
 import { FLAGS, categoriesIn, columnTitles, inLanguage, isYes, storesIn } from '../goods/catalog-file.js'
 import { storeName } from '../parts/names.js'
 import { scaled } from './fields.js'
-import { articlesOf, categoriesOf } from './names.js'
-import { counterSetting, inWords, isObject, labelOf, sections } from './sentences.js'
+import { articlesOf, categoriesOf, tiersOf } from './names.js'
+import { counterSetting, inWords, isObject, labelOf, sections, statusOf } from './sentences.js'
 
 const listed = names => names.join(t('、', ', '))
 const colon = () => t('：', ': ')
@@ -59,7 +59,7 @@ const aside = text => (text ? t(`（${text}）`, ` (${text})`) : '')
 function rowName(sku, row, source) {
   const [given, known] = [inLanguage(row.name, row.name_en), articlesOf(source).nameOf(sku)]
   const isOther = known !== sku && known !== given
-  return `${given} ${sku}` + aside(isOther && t(`现名：${known}`, `now called ${known}`))
+  return (given === sku ? given : `${given} ${sku}`) + aside(isOther && t(`现名：${known}`, `now called ${known}`))
 }
 
 function articleTerms({ sku, stores, column, old, new: value }, source) {
@@ -76,7 +76,11 @@ function termsOf(change, source) {
   if (change.sku) return articleTerms(change, source)
   const section = sections().find(({ key }) => key === (change.section ?? change.setting))
   const rule = [change.new, change.old].find(isObject)
-  if (section) return { label: rule ? labelOf(section, rule) : change.id, words: one => inWords(section, one, source) }
+  if (section)
+    return {
+      label: rule ? labelOf(section, rule) : tiersOf(source).nameOf(change.id),
+      words: one => inWords(section, one, source),
+    }
   const key = change.setting.replace(/^counter\./, '')
   const words = value => (value == null ? t('（空）', '(empty)') : counterSetting(key, value)[1])
   return { label: counterSetting(key, '')[0], words, isValue: true }
@@ -88,15 +92,28 @@ const renaming = ({ section, old, new: value }) =>
     ? t(`（原名“${old.name ?? ''}”）`, ` (was “${old.name_en ?? old.name ?? ''}”)`)
     : ''
 
+const isEnding = (old, value) =>
+  statusOf(value) === 'ended' &&
+  JSON.stringify({ ...old, ends_at: value.ends_at }) === JSON.stringify(value) &&
+  old.ends_at !== value.ends_at
+
+function rankInWords(after, source) {
+  const lower = after && tiersOf(source).nameOf(after.id)
+  return aside(after !== undefined && (after ? t(`高于${lower}`, `above ${lower}`) : t('最低等级', 'the lowest')))
+}
+
 export function changeInWords(change, source) {
   const { label, words, isValue } = termsOf(change, source)
   const { old, new: value, after } = change
   if (isValue) return `${label} ${words(old)} → ${words(value)}`
-  if (!old && !value) return t(`调整顺序：${label}`, `Move ${label}`)
+  const rank = change.section === 'tiers' ? rankInWords(after, source) : ''
+  if (!old && !value) return t(`调整顺序：${label}`, `Move ${label}`) + rank
   if (!value) return t(`删除“${label}”`, `Remove “${label}”`)
   const terms = words(value) === label || !words(value) ? '' : colon() + words(value)
-  if (!old) return t(`新增“${label}”`, `Add “${label}”`) + terms
-  const moved = after === undefined ? '' : t('（调整顺序）', ' (moved)')
+  if (!old && change.stores) return t(`门店单独设置“${label}”`, `Own terms for “${label}”`) + terms
+  if (!old) return t(`新增“${label}”`, `Add “${label}”`) + terms + rank
+  if (isEnding(old, value)) return t(`结束“${label}”：`, `End “${label}”: `) + value.ends_at.replace('T', ' ')
+  const moved = after === undefined ? '' : rank || t('（调整顺序）', ' (moved)')
   const difference = words(old) === words(value) ? '' : `${colon()}${words(old)} → ${words(value)}`
   return t(`修改“${label}”`, `Change “${label}”`) + renaming(change) + moved + difference
 }

@@ -84,11 +84,12 @@ export function removeRule(file, { key, isSingle }, rule) {
 
 export const findRule = (file, section, id) => rulesOf(file, section).find(rule => idOf(section, rule) === id)
 
-/* A rule that has run stays in the file, where the list of offers finds it. One that has not begun is removed. */
-export function endRule(file, section, rule) {
-  if (statusOf(rule) === 'scheduled' || String(rule.starts_at).startsWith(storeNow())) removeRule(file, section, rule)
-  else rule.ends_at = storeNow()
-}
+/* A rule that has run stays in the file, where the list of offers finds it. For one that has not begun, this is
+ * null. */
+export const endedRule = rule =>
+  statusOf(rule) === 'scheduled' || String(rule.starts_at).startsWith(storeNow())
+    ? null
+    : { ...rule, ends_at: storeNow() }
 
 /* A rule whose name was its sentence in `before`, the file before the last change, gets its new sentence. */
 export function updateDefaultNames(file, before) {

@@ -3,6 +3,7 @@
 import { html, ref } from '../libraries.js'
 import { codesOf, t, word } from '../language.js'
 import { money } from '../format.js'
+import { plainNumber } from '../parts/amounts.js'
 import { allRegions, allStores, regionName, storeFinder, storeLabel } from '../parts/names.js'
 import { articlesOf, cardTypesOf, categoriesOf, couponsOf, tiersOf } from './names.js'
 import { DatePicker, HoursPicker, ListPicker } from './pickers.js'
@@ -147,11 +148,12 @@ const Input = {
     return () => {
       const { of, key, kind, label } = props.field
       const { before, write, read, remark } = KINDS[kind]
+      const isNumber = ['money', 'whole', 'percent', 'tenths', 'ratio'].includes(kind)
       const text = typed.value ?? (of[key] === undefined ? '' : write(of[key]))
       const width = [...text].reduce((sum, letter) => sum + (letter > '\u2000' ? 2 : 1), 3)
       function onInput({ target: { value } }) {
         typed.value = value
-        of[key] = read(value.trim())
+        of[key] = read(isNumber ? plainNumber(value) : value.trim())
       }
       return html`<span class="field">
         ${before}

@@ -8,14 +8,16 @@ import { DataTable } from '../parts/data-table.js'
 import { showResult } from '../parts/form.js'
 import { Icon } from '../parts/icons.js'
 import { regionName, storeName, withNames } from '../parts/names.js'
+import { notifyError } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { go, route } from '../route.js'
 import { may, user } from '../session.js'
 import { Budgets } from './budgets.js'
+import { askToChange, objectOf } from './change-list.js'
 import { summaryOf } from './change-words.js'
 import { CouponCounts } from './coupon-counts.js'
-import { addRule, beginChanges, beginFile, draft, endRule, findRule, writeText } from './draft.js'
+import { addRule, beginChanges, beginFile, draft, endedRule, writeText } from './draft.js'
 import { addPromise, couponOf, editPromise, endPromise, promiseInWords, readPromises } from './promises.js'
 import { idOf, inWords, kindOf, labelOf, rulesOf, sections, statusOf, storeNow } from './sentences.js'
 import { sourceReader } from './source.js'
@@ -117,20 +119,16 @@ function Title({ offer }) {
   const [icon, colour] = lookOf(offer)
   const words = () => inWords(section, rule, source, NOT_IN_TERMS)
   const [name, terms] = [nameOf(offer), promise ? promiseInWords(promise, rule.id && words()) : words()]
+  const dates = offer.tab === 'scheduled' && html`<small class="narrow-only">${timeInWords(offer)}</small>`
   return html`<span class="offer-title">
     <span class=${'offer-icon ' + colour}><${Icon} of=${icon} /></span>
-    <span><b>${name}</b>${terms !== name && html`<small>${terms}</small>`}</span>
+    <span><b>${name}</b>${terms !== name && html`<small>${terms}</small>`}${dates}</span>
   </span>`
 }
 
 function editRule(section, id) {
   writeText()
   go('/offers', { edit: 1, section: section.key, rule: id })
-}
-
-function withDraft(data, change) {
-  beginChanges(data.inForce)
-  change(draft.value.file)
 }
 
 const promiseActions = (data, { promise: { campaign, paused_by: pausedBy }, tab }) => [
@@ -142,15 +140,18 @@ const promiseActions = (data, { promise: { campaign, paused_by: pausedBy }, tab 
 ]
 
 /* Forms change the rules in force, so an offer that only a scheduled version has is changed in that version's file. */
-function actionsOf(data, { id, section, tab, from }) {
+function actionsOf(data, { id, section, rule, tab, from }) {
   if (from) return [[t('查看', 'View'), () => go('/offers', { version: data.versions[0].version })]]
-  const edit = () => withDraft(data, () => editRule(section, id))
-  const end = () =>
-    withDraft(data, file => {
-      const rule = findRule(file, section, id)
-      if (rule) endRule(file, section, rule)
-      editRule(section, id)
-    })
+  function edit() {
+    beginChanges(data.inForce)
+    editRule(section, id)
+  }
+  function end() {
+    const source = data.inForce
+    const change = { ...objectOf(section, id), old: rule, new: endedRule(rule) }
+    const reason = t('结束：', 'End of ') + labelOf(section, rule)
+    askToChange({ changes: [change], source, reason, done: data.reload }).catch(notifyError)
+  }
   const mayEnd = tab !== 'ended' && section.clauses.some(clause => clause.path === 'ends_at')
   return [[t('修改', 'Edit'), edit], mayEnd && [t('结束', 'End'), end]]
 }

@@ -22,6 +22,8 @@ function gives(rule, of) {
 
 function price(rule) {
   const list = field(rule, 'list', 'text', t('价目表', 'Price list'))
+  const catalog = { ...list, kind: { 'catalog.csv': t('各商品的会员价', 'each article’s member price') } }
+  if (rule.list === 'catalog.csv') return t(say`按${catalog}计价`, say`Members pay ${catalog}`)
   return 'list' in rule
     ? t(say`按价目表 ${list} 计价`, say`Prices of the list ${list}`)
     : t(say`每件${gives(rule, rule)}`, say`Each item: ${gives(rule, rule)}`)
@@ -299,7 +301,7 @@ export const sections = () => {
       key: 'promotions',
       title: t('促销', 'Promotions'),
       sentence: promotion,
-      step: last => ({ min: last.min * 2, value: last.value }),
+      step: last => ({ min: last.min * 2 || 10000, value: last.value }),
       kinds: [
         [t('满减', 'Amount off with minimum spend'), from('fixed', 2000)],
         [t('每满减', 'Amount off for every amount spent'), from('fixed', 2000, { repeat: true })],
@@ -328,7 +330,7 @@ export const sections = () => {
       title: t('充值赠送', 'Top-up bonuses'),
       termsTitle: t('充值档位', 'Steps'),
       sentence: topUp,
-      step: last => ({ ...last, paid: last.paid * 2 }),
+      step: last => ({ ...last, paid: last.paid * 2 || 10000 }),
       kinds: [
         [t('充值送金额', 'Bonus with minimum top-up'), { steps: [{ paid: 50000, bonus: 5000 }] }],
         [t('每充满就送', 'Bonus for every amount topped up'), { repeat: true, steps: [{ paid: 50000, bonus: 5000 }] }],

@@ -208,6 +208,14 @@ export const ReceiptTrial = {
       () => receipt.lines.length === 1 && (receipt.lines = [newLine(props.source, 1, props.covered)]),
     )
     watch(
+      () => receipt.lines.map(line => Number(line.pieces)),
+      (pieces, before) =>
+        receipt.lines.forEach((line, i) => {
+          const { amount } = termsOf(props.source, line.sku)
+          if (amount && pieces[i] > 0 && pieces[i] !== before[i]) line.amount = Math.round(amount * pieces[i])
+        }),
+    )
+    watch(
       () => receipt.lines.map(line => line.sku),
       (skus, before) =>
         receipt.lines

@@ -13,3 +13,10 @@ export function readAmount(text, unit) {
     )
   return Number(before + after.padEnd(decimals, '0'))
 }
+
+/* A number as a Chinese keyboard may type it, such as ２８。５元, in plain digits. */
+export const plainNumber = text =>
+  text
+    .normalize('NFKC')
+    .replace('。', '.')
+    .replace(/^\s*\+?\s*¥?|元\s*$|\s/g, '')

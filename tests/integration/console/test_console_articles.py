@@ -279,7 +279,7 @@ class Forms(ArticlesCase):
         page = self.page
         page.click("导入")
         page.upload("选择表格…", self.write("旧系统.csv", "品名,条码,挂牌,会员价\n面包,690001,13,\n礼篮,690002,398,0.01\n"))
-        page.see("找不到表头", ".imported")
+        page.see("哪一列是售价", ".imported")
 
         page.choose("挂牌", "售价（元）")
         page.see("新增 1 个，修改 1 个，删除 0 个", ".imported")

@@ -36,6 +36,9 @@ class Offers(ConsoleCase):
     def submit(self):
         """Two clicks."""
         self.page.click("保存")
+        self.confirm()
+
+    def confirm(self):
         self.page.click("提交")
         wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] > self.version)
 
@@ -134,6 +137,42 @@ class Offers(ConsoleCase):
 
         self.assertEqual(self.rules()["promotions"], [{**rule, "starts_at": "2099-02-28"}])
 
+    def test_a_new_tier_is_ranked_by_its_threshold_until_the_owner_ranks_it(self):
+        page = self.page
+        gold = {"id": "gold", "name": "金卡", "reach": {"top_up": 90000}}
+        self.version = publish(self.chain, {**RULES, "tiers": [gold]})
+        page.move("/offers")
+        self.begin("按充值升级")
+        page.type("名称", "银卡")
+        page.type("门槛", "３００")
+        page.click("保存")
+        page.see("（最低等级）", ".change-list")
+        self.confirm()
+        self.version += 1
+        self.assertEqual([tier["name"] for tier in self.rules()["tiers"]], ["银卡", "金卡"])
+
+        page.click("修改", row="银卡")
+        page.choose("等级高低", "高于金卡")
+        page.click("保存")
+        page.see("调整顺序：银卡（高于金卡）", ".change-list")
+        self.confirm()
+
+        self.assertEqual([tier["name"] for tier in self.rules()["tiers"]], ["金卡", "银卡"])
+
+    def test_the_form_warns_of_a_past_end_and_the_dialog_of_a_bonus_above_the_payment(self):
+        page = self.page
+        self.begin("充值送金额")
+        page.type("赠送金", "5000")
+        page.click("指定日期")
+        page.pick_date("结束", "2020-02-20")
+        page.see("结束日期已过", ".findings")
+        page.click("长期")
+
+        page.click("保存")
+
+        page.see("赠送金高于实付金额", ".change-form .proposal-warning")
+        page.click("取消")
+
     def test_two_tiers_cannot_have_one_name(self):
         page = self.page
         self.begin("按充值升级")
@@ -185,8 +224,8 @@ class Offers(ConsoleCase):
         page = self.page
 
         page.click("结束", row="充500送50")
-        page.see("提交后，这项优惠才会结束", ".findings")
-        self.submit()
+        page.see("结束“充500送50”", ".change-list")
+        self.confirm()
 
         self.assertEqual(self.bonus("62"), 0)
         page.move("/offers?tab=ended")

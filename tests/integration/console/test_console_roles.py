@@ -587,7 +587,8 @@ class Actions(RolesCase):
         return self.get("rules")["items"][0]["name"]
 
     def propose_rules(self, who="approver3"):
-        proposal = self.post("rules", who, rules={**FIRST_RULES, "name": f"rules {next(self.numbers)}"})
+        proposal = self.post("rules", who, rules={**FIRST_RULES, "name": f"rules {next(self.numbers)}"},
+                             version=self.number("SELECT max(version) + 1 FROM trib.rule_set"))
         return f"/offers?proposal={proposal['id']}"
 
     def publish_rules(self):
