@@ -1,6 +1,7 @@
 // The folded parts of an article's form: its options, its stores, and the fields that few articles need.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
+import { inserted } from '../lists.js'
 import { day, money } from '../format.js'
 import { scaled } from '../offers/fields.js'
 import { storeName } from '../parts/names.js'
@@ -31,7 +32,7 @@ function GroupChoices({ group, chosen, set }) {
   function add(sku) {
     const later = group.options.slice(group.options.findIndex(option => option.sku === sku) + 1)
     const at = chosen.findIndex(other => later.some(option => option.sku === other))
-    set(at < 0 ? [...chosen, sku] : chosen.toSpliced(at, 0, sku))
+    set(at < 0 ? [...chosen, sku] : inserted(chosen, at, sku))
   }
   const toggle = sku => isChecked => (isChecked ? add(sku) : set(chosen.filter(other => other !== sku)))
   const preset = group.isSingle && chosen.find(sku => group.options.some(option => option.sku === sku))

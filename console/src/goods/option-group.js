@@ -4,6 +4,7 @@
 // them.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
+import { inserted } from '../lists.js'
 import { categoriesIn, categoryName, inLanguage } from './catalog-file.js'
 import { Amount, Check, Link, Mistake, Text } from './fields.js'
 import { YUAN_MISTAKE, bytesOf, categoryCells, following, isOption, readText, readYuan, withCells } from './rows.js'
@@ -134,12 +135,8 @@ export function listingRows(draft, group, { rows }) {
     if (at < 0 || (!isReordered && added.length === 0)) return row
     const own = [...listed.filter(sku => skus.includes(sku)), ...added]
     const ordered = isReordered || added.includes(skus[0]) ? skus.filter(sku => own.includes(sku)) : own
-    return withCells(row, {
-      options: listed
-        .filter(sku => !skus.includes(sku))
-        .toSpliced(at, 0, ...ordered)
-        .join(';'),
-    })
+    const others = listed.filter(sku => !skus.includes(sku))
+    return withCells(row, { options: inserted(others, at, ...ordered).join(';') })
   }
   const before = rows.filter(row => row.cells.options && follow(row) !== row)
   return [before, before.map(follow)]

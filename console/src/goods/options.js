@@ -1,6 +1,7 @@
 // The screen "Categories and options": the groups of options with the form of one group, and the categories' names.
 import { ElButton, html, reactive } from '../libraries.js'
 import { t } from '../language.js'
+import { grouped } from '../lists.js'
 import { load } from '../api.js'
 import { count } from '../format.js'
 import { askToChange, proposeChanges } from '../offers/change-list.js'
@@ -167,7 +168,7 @@ function Groups({ catalog, groups }) {
 
 function Categories({ source, reload }) {
   const catalog = catalogIn(source)
-  const sizes = Map.groupBy(catalog.articles.values(), article => article.cells.category)
+  const sizes = grouped(catalog.articles.values(), article => article.cells.category)
   const name = id => categoryName(catalog.categories, id)
   const rename = id => [[t('改名', 'Rename'), () => renameCategory(source, id, reload)]]
   return html`<section class="card">

@@ -3,6 +3,7 @@
 // A row is `{name, cells}`. Its name is `{sku, stores?}`, and its cells are the others that are not empty, by heading.
 import { cellsOf } from '../csv.js'
 import { t } from '../language.js'
+import { grouped } from '../lists.js'
 import { plainNumber } from '../parts/amounts.js'
 import { newId } from '../parts/new-id.js'
 import {
@@ -118,9 +119,9 @@ export const namesCategory = ({ cells }) => Boolean(cells.category_name || cells
 function heirsOfNames(before, after, others) {
   const categories = new Map(after.map(row => [keyOf(row), row.cells.category]))
   const leaving = before.filter(row => namesCategory(row) && categories.get(keyOf(row)) !== row.cells.category)
-  const staying = Map.groupBy(leaving.length > 0 ? [...after, ...others] : [], row => row.cells.category)
+  const staying = grouped(leaving.length > 0 ? [...after, ...others] : [], row => row.cells.category)
   const heirs = new Map()
-  for (const [category, [{ cells }]] of Map.groupBy(leaving, row => row.cells.category))
+  for (const [category, [{ cells }]] of grouped(leaving, row => row.cells.category))
     if (staying.get(category)?.every(row => !namesCategory(row)))
       heirs.set(staying.get(category)[0], {
         category_name: cells.category_name,

@@ -1,6 +1,7 @@
 // The page of one offer: its fields, what members will see of it, and what it gives. It submits only this offer.
 import { ElButton, html, onMounted, ref, toRaw, watch } from '../libraries.js'
 import { said, t } from '../language.js'
+import { inserted } from '../lists.js'
 import { money } from '../format.js'
 import { submitLabel } from '../goods/article-form.js'
 import { Link } from '../goods/fields.js'
@@ -56,7 +57,7 @@ function Rank({ file, rule, placed }) {
   const section = sections().find(({ key }) => key === 'tiers')
   const others = file.tiers.filter(other => other !== rule)
   function move({ target }) {
-    file.tiers = others.toSpliced(Number(target.value), 0, rule).map(toRaw)
+    file.tiers = inserted(others, Number(target.value), rule).map(toRaw)
     placed()
   }
   const above = other => t(`高于${labelOf(section, other)}`, `Above ${labelOf(section, other)}`)
@@ -84,7 +85,7 @@ function rankByThreshold(file, rule) {
   const measure = ['top_up', 'spent', 'points', 'purchase_days'].find(key => rule.reach?.[key])
   const others = file.tiers.filter(other => other !== rule)
   const at = others.findIndex(other => other.reach?.[measure] > rule.reach?.[measure])
-  file.tiers = others.toSpliced(at < 0 ? others.length : at, 0, rule).map(toRaw)
+  file.tiers = inserted(others, at < 0 ? others.length : at, rule).map(toRaw)
 }
 
 /* `section` is a key of the draft's file, and `rule` the id of one of its rules. */

@@ -287,7 +287,7 @@ export const RuleFields = {
           html`<section class="card object-form rule-form">
             <h2>${dates.length > 0 ? t('时间与范围', 'When and where') : t('其他设置', 'Other settings')}</h2>
             ${dates.length > 0 && html`<${Dates} clauses=${dates} ...${{ rule, view, notes }} />`}
-            ${rows.map(row => html`<${UsualRow} key=${row.title} ...${{ rule, source, row, notes }} />`)}
+            ${rows.map(row => html`<${UsualRow} key=${row.clauses[0].path} ...${{ rule, source, row, notes }} />`)}
             ${rare.length > 0 && html`<${RareRows} clauses=${rare} ...${{ rule, source, view, notes }} />`}
           </section>`
         }`
