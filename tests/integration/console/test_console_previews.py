@@ -73,7 +73,10 @@ class PreviewPages(ConsoleCase):
         page.look("offers-version")
 
         page.click("Copy and edit")
+        page.click(None, "[data-rule=over] > b + button")
         page.pick_date("Ends on", "2098-12-31")
+        page.click(None, "[data-rule=present] > b + button")
+        page.click(None, ".fold > button")
         page.click("Tenders: Cash")
         page.click("WeChat Pay")
         page.press(ESCAPE)

@@ -105,7 +105,7 @@ ACTIONS = {
     "change_footer": Action(RULES, "POST rule-trials, POST rule-changes"),
     "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
     "download_catalog": Action(SEES_RULES, files={"catalog.xlsx": "SKU,Name,Category|编码,名称,类别"}),
-    "import_catalog": Action(RULES, "POST catalog-files, POST rule-changes"),
+    "import_catalog": Action(RULES, "POST catalog-files, POST rule-parts, POST rule-changes"),
     "add_article": Action(RULES, "POST rule-changes, POST article-details, POST article-lookups,"
                                  " POST article-numbers"),
     "add_option_group": Action(RULES, "POST rule-changes"),
@@ -587,8 +587,9 @@ class Actions(RolesCase):
         return self.get("rules")["items"][0]["name"]
 
     def propose_rules(self, who="approver3"):
-        proposal = self.post("rules", who, rules={**FIRST_RULES, "name": f"rules {next(self.numbers)}"},
-                             version=self.number("SELECT max(version) + 1 FROM trib.rule_set"))
+        version = self.ask(who, "POST rule-trials", {"file": json.dumps(FIRST_RULES)})[1]["next_version"]
+        proposal = self.post("rules", who, version=version,
+                             rules={**FIRST_RULES, "name": f"rules {next(self.numbers)}"})
         return f"/offers?proposal={proposal['id']}"
 
     def publish_rules(self):
@@ -624,9 +625,11 @@ class Actions(RolesCase):
         self.expect_file()
 
     def import_catalog(self):
+        """Its changes are too long for one request."""
+        first = 10000 * next(self.numbers)
+        rows = "".join(f"{first + n},{'茶' * 60},12\n" for n in range(2500))
         self.begin("/articles", "Import")
-        self.page.upload(self.words("Choose a spreadsheet…"),
-                         self.write("goods.csv", f"Item,Price\nOolong {next(self.numbers)},12\n"))
+        self.page.upload(self.words("Choose a spreadsheet…"), self.write("goods.csv", "SKU,Item,Price\n" + rows))
         self.click("Submit…", ".object-form button:enabled")
         self.submit()
         self.assertIn("version", self.approve())
