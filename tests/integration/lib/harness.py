@@ -15,6 +15,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import runpy
 import shutil
 import signal
@@ -230,6 +231,15 @@ class Chain(cluster.Chain):
         if "TRIB_TEST_RUN" in os.environ:  # a benchmark keeps the default
             hq["settings"].update(tier_review_s=0, refill_delay_s=0 if self.has_refills else 86400)
         return hq
+
+    def publish_rules(self, path, *options):
+        """Also over a version that came from changes or from a recovery, for which HQ asks for `--as` (CG6)."""
+        try:
+            return super().publish_rules(path, *options)
+        except ChainError as error:
+            if not (named := re.search(r"add --as (\d+)", str(error))):
+                raise
+            return super().publish_rules(path, *options, "--as", named[1])
 
     def command(self, node):
         if os.environ.get("TRIB_TEST_MEMCHECK") and node["program"] in ("trib-hq", "trib-crm"):

@@ -19,8 +19,7 @@ def publish(chain, rules):
     path = os.path.join(chain.dir, "tiers.json")
     with open(path, "w", encoding="ascii") as f:
         json.dump(rules, f)
-    (newest, is_changed), = chain.sql("SELECT version, proposal > 0 FROM trib.rule_set ORDER BY 1 DESC LIMIT 1")
-    version = chain.publish_rules(path, *(("--as", str(int(newest) + 1)) if is_changed == "t" else ()))
+    version = chain.publish_rules(path)
     wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()),
                30, "the rules at every store")
     return version
