@@ -10,7 +10,7 @@ CASE WHEN parts IS NULL THEN convert_to(source, 'UTF8') ELSE trib.rule_source(pa
 -- Without @version: the newest rule sets, without their sources.
 SELECT version, name, r.reason, trib.rfc3339(published_at), to_char(starts_at, 'YYYY-MM-DD"T"HH24:MI'),
 	CASE WHEN @version::bigint IS NOT NULL THEN {RULE_SOURCE} END,
-	p.id, p.proposed_by, p.decided_by
+	p.id AS proposal, p.proposed_by, p.decided_by AS approved_by
 FROM trib.rule_set r
 LEFT JOIN LATERAL (
 	SELECT id, proposed_by, decided_by FROM trib.proposal WHERE id = r.proposal
