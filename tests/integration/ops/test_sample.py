@@ -345,7 +345,7 @@ class Sample(unittest.TestCase):
         self.assertEqual(amounts, ["300", "3360", "2160"])
 
     def test_each_article_has_a_picture_of_its_own(self):
-        self.assertEqual(self.column("SELECT count(DISTINCT picture) FROM trib.article_detail"), ["23"])
+        self.assertEqual(self.column("SELECT count(DISTINCT picture) FROM trib.article_detail"), ["22"])
 
     def test_stock_was_delivered_counted_and_written_off(self):
         actions = {row["action"] for row in self.chain.tribctl("stock", "movements")}

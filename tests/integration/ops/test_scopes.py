@@ -113,7 +113,8 @@ class Scopes(HqCase):
             text = text_of(answer)
             if op.name == "listStatementLines":
                 text = text.replace(f'"other_entity": "{OTHER_ENTITY}"', "")
-            if status >= 500 or status < 300 and (op.method != "GET" or FOREIGN.search(text)):
+            is_read = op.method == "GET" or op.name == "lookUpArticles"  # whose SKUs are too long for a query
+            if status >= 500 or status < 300 and (not is_read or FOREIGN.search(text)):
                 faults.append(f"{role}: {op.method} {target}: {status} {text[:600]}")
             if status == 200:
                 answered.add(op.name)

@@ -27,7 +27,7 @@ NOT_MONEY = re.compile("|".join("""
     seq left_out quarantined status stopped_at stores stores_running through unsigned uses voucher voucher_line
     blocked unblocked new_phones open_items Proof.difference score StaffEvent.times years members idle_members
     account_sales active articles cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total
-    voided_points voided_coupons voided_days queued_cancelled queued_written_off free_days
+    voided_points voided_coupons voided_days queued_cancelled queued_written_off free_days rules_read
     PointsChange.* uses_left uses_cancelled Package.available_here CouponRule.* CouponCodes.from Proposal.first
     uses_returned coupons_returned SalesReport.hour check_ins second_percent Calendar.seats
     TransactionReceipt.included IncludedArticle.per_day IncludedArticle.left
