@@ -164,6 +164,9 @@ class SampleChain(FakeTimeChain):
             if done <= n_days and done % (10 if day > self.first_day else 30) == 0:
                 say(f"chain: {done} of {n_days} days", f"chain：已完成 {done}/{n_days} 天")
         staff.match_bills(self.time.date())
+        for store in self.stores():  # or the hours since its last customer would count as switched off
+            self._set(f"store-{store['store']}", sample_trade.now() - MARGIN)
+            self.health(store)
         self.sql("ANALYZE")  # the first pages would be slow until autovacuum has done it
 
     def _play_day(self, day, agenda):
