@@ -50,6 +50,7 @@ class Scopes(HqCase):
         pathlib.Path(cls.chain.dir, "rules.json").write_text(json.dumps(RULES), "ascii")
         version = cls.chain.publish_rules(f"{cls.chain.dir}/rules.json")
         wait_until(lambda: all(cls.chain.health(store)["rules_version"] == version for store in cls.chain.stores()))
+        cls.chain.sql("INSERT INTO trib.article_detail VALUES ('own', NULL, 'ab', '1', '1')")
         cls.txns = {"0101": cls.trade("0101", "own", 50000, 1200)[1]}
         cls.account, cls.txns[OTHER], cls.today = cls.trade(OTHER, "zq", 98763, 43219)
         cls.chain.wait_booked()
@@ -84,7 +85,7 @@ class Scopes(HqCase):
                    "store": store, "store-code": store}
         for op in HQ.operations.values():
             party = {"entity": entity} if "/lines" in op.path else {}
-            call = Requests(op, formats, {"txn": self.txns[store], **party})
+            call = Requests(op, formats, {"txn": self.txns[store], "hash": "ab", **party})
             choices = [{place: value} for place, value in call.choices()] if op.method == "GET" else []
             if "/lines" in op.path:
                 choices.append({("query", "cursor"): "0.0.0"})
