@@ -303,6 +303,12 @@ struct http_request;
 	X(HQ_ERROR_STAFF_FULL, 409, "staff_full", \
 	  "每家门店最多 150 名在职员工。请先停用已离职的员工。", \
 	  "A store has at most 150 employees. First disable those who have left.") \
+	X(HQ_ERROR_STAFF_PROPOSALS_FULL, 409, "staff_proposals_full", \
+	  "本店已有 10 名新员工在等待审批。请先请总部审批。", \
+	  "Ten new employees of this store are waiting for approval. First ask HQ to decide about them.") \
+	X(HQ_ERROR_NO_APPROVER, 409, "no_approver", \
+	  "总部还没有可以审批的用户。请联系管理员添加员工。", \
+	  "HQ has no user who could approve this. Ask the administrator to add the employee.") \
 	X(HQ_ERROR_NO_SUCH_STAFF, 409, "no_such_staff", \
 	  "本店没有这个工号。请用 tribctl staff list 查看。", \
 	  "This store has no employee with that number. See tribctl staff list.") \
@@ -464,7 +470,7 @@ struct http_request;
 	  "没有门店属于该法人。", \
 	  "No store belongs to that legal entity.") \
 	X(HQ_ERROR_OTHER_MERCHANT, 409, "other_merchant", \
-	  "该商户号未在此渠道登记。如确属本连锁，请先在“财务 › 商户号”页或用 tribctl channel set 登记。", \
+	  "该商户号未在此渠道登记。如确属本连锁，请先在“设置 › 收款与短信 › 商户号”页或用 tribctl channel set 登记。", \
 	  "This merchant's number is not one of ours at that channel. " \
 	  "If it should be, add it on the page Merchants, or with tribctl channel set.") \
 	X(HQ_ERROR_FILE_TOO_LARGE, 409, "file_too_large", \
@@ -532,7 +538,7 @@ struct http_request;
 	  "A closed month is never reopened, because its statements may have been paid. " \
 	  "Make the correction in the open month, by a refund or an adjustment.") \
 	X(HQ_ERROR_NEEDS_DUAL_APPROVAL, 409, "needs_dual_approval", \
-	  "该月仍有未了事项（见 tribctl period show），月结须经双人审批，但目前没有可以审批的人。", \
+	  "该月仍有待处理事项（见 tribctl period show），月结须经双人审批，但目前没有可以审批的人。", \
 	  "This month is incomplete: see tribctl period show. Closing it anyway needs dual " \
 	  "approval, and there is nobody who may approve for you.") \
 	/* trib-crm */ \

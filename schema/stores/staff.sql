@@ -99,6 +99,29 @@ BEGIN
 END
 $$;
 
+-- Adds the employee of an approved proposal, and returns its outcome. If the number was used since the proposal was
+-- made, it changes nothing: either this call is repeated, or the approver has not seen who had the number. So it never
+-- enables an employee who was disabled meanwhile.
+CREATE OR REPLACE FUNCTION trib.add_proposed_employee(proposal_id bigint, terms jsonb, now_ms bigint)
+RETURNS jsonb
+LANGUAGE plpgsql AS $$
+DECLARE
+	node integer := (SELECT store FROM trib.store WHERE code = terms->>'store' AND store > 0);
+	made_ms bigint := (SELECT extract(epoch FROM proposed_at) * 1000 FROM trib.proposal WHERE id = proposal_id);
+	e trib.staff := (SELECT x FROM trib.staff x WHERE store = node AND staff = terms->>'staff');
+	why text;
+BEGIN
+	IF node IS NULL THEN
+		why := 'no_such_store';
+	ELSIF e.changed_ms IS NULL OR e.changed_ms < made_ms THEN
+		why := (trib.change_staff(node, terms->>'staff', 'add', terms, now_ms)).error;
+	ELSIF e.is_disabled OR e.name <> terms->>'name' OR to_jsonb(e.rights) <> terms->'rights' THEN
+		why := 'staff_exists';
+	END IF;
+	RETURN CASE WHEN why IS NULL THEN '{"changed": 1}' ELSE jsonb_build_object('why', why) END;
+END
+$$;
+
 -- Recovers the StoreStaff that a host was sent, as recovery_items.c writes it. A row that is newer stays, so an
 -- employee who was disabled after the restore remains so.
 CREATE OR REPLACE FUNCTION trib.take_staff(node integer, host integer, sent jsonb) RETURNS void LANGUAGE sql AS $$

@@ -844,6 +844,8 @@ components:
           type: object
           description: 'Of what those changes name, by `article:SKU`, `category:ID`, `tier:ID` and `account_type:ID`.'
           additionalProperties: {$ref: '#/components/schemas/Text'}
+        former_name: {type: string, description: 'Of a new employee: the disabled one who has the number.'}
+        rights: {type: array, items: {type: string}, description: Of a new employee.}
         ring: {type: integer}
         version: {type: string, description: That the ring's hosts are to install.}
         hosts:
@@ -1196,6 +1198,7 @@ components:
         refunds: {type: integer}
         sales_count: {type: integer}
         sales_last_week: {type: integer}
+        new_members: {type: integer, description: A relay does not have it.}
 
     ListedStore:
       type: object

@@ -19,10 +19,13 @@ paths:
       operationId: addStaff
       tags: [Stores]
       summary: Add an employee, or enable a disabled one again
-      description: 'The employee has no PIN yet. Errors: `staff_exists`, `staff_full`.'
+      description: >-
+        The employee has no PIN yet. A user who may not approve makes a proposal, and only for a store that they see.
+        Errors: `staff_exists`, `staff_full`, `staff_proposals_full`, `no_approver`.
       x-title: [添加员工, Add an employee]
-      x-rights: [stores, approve]
-      x-handler: call_change_staff
+      x-rights: [stores, add_staff]
+      x-flags: [regional]
+      x-handler: call_add_staff
       x-arguments: {action: add}
       parameters: [{$ref: '#/components/parameters/storeInPath'}, {$ref: '#/components/parameters/key'}]
       requestBody:
@@ -40,6 +43,9 @@ paths:
               additionalProperties: false
       responses:
         '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Employee'}}}}
+        '202':
+          description: 'Nothing has changed yet: another user must approve.'
+          content: {application/json: {schema: {$ref: '#/components/schemas/Proposal'}}}
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
@@ -205,6 +211,20 @@ components:
         as_of: {type: string}
         next: {type: 'null'}
         items: {type: array, items: {$ref: '#/components/schemas/Employee'}}
+        proposed:
+          type: array
+          description: New employees that wait for approval, or that were not added in the last seven days.
+          items:
+            type: object
+            required: [id, staff, name, rights, state]
+            properties:
+              id: {type: integer, description: Of the proposal.}
+              staff: {type: string}
+              name: {type: string}
+              rights: {$ref: '#/components/schemas/EmployeeRights'}
+              state: {type: string, enum: [waiting, approved, rejected, expired]}
+              decided_reason: {type: [string, 'null']}
+              why: {type: [string, 'null'], description: Why an approved one was not added. See Outcome.}
 
     StaffEvent:
       type: object

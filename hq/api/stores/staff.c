@@ -39,16 +39,53 @@ void call_change_staff(struct call *c)
 	call_query_row(c, via_writer, STATEMENT(change_staff), on_changed);
 }
 
+/* ---- a store's own proposals ---- */
+
+#define SUBJECT_BYTES (2 * HTTP_SEGMENT_BYTES)
+
+static const char *format_subject(const struct call *c, char ret[SUBJECT_BYTES])
+{
+	snprintf(ret, SUBJECT_BYTES, "%s.%s", call_text(c, "store"), call_text(c, "staff"));
+	return ret;
+}
+
+static void on_vacancy(struct call *c, const PGresult *rows)
+{
+	char subject[SUBJECT_BYTES];
+
+	/* Otherwise the proposer would decide alone. */
+	if (!users_has_approver_for(api_who(c->req))) {
+		api_refuse(c->req, HQ_ERROR_NO_APPROVER);
+		return;
+	}
+	api_propose_instead(c->req, &employee_proposals, format_subject(c, subject),
+			    json_pack("{s:s, s:s, s:s, s:o, s:s*}", "store", call_text(c, "store"),
+				      "staff", call_text(c, "staff"), "name", call_text(c, "name"),
+				      "rights", sort_rights(call_json(c, "rights")), "former_name",
+				      pg_null(rows, 0, FIND_VACANCY_FORMER_NAME) ?
+					      NULL :
+					      pg_text(rows, 0, FIND_VACANCY_FORMER_NAME)),
+			    call_text(c, "reason"));
+}
+
+/* The reader sees only the caller's stores. A user who may approve sees all. */
+void call_add_staff(struct call *c)
+{
+	if (api_caller(c->req)->rights & RIGHT_APPROVE)
+		call_change_staff(c);
+	else
+		call_query_row(c, via_quick_reader, STATEMENT(find_vacancy), on_vacancy);
+}
+
 /* ---- managers' codes ---- */
 
 /* The permit names the employee too, so it ends if the number is given to somebody else. */
 static bool use_permit(struct call *c, const char *name)
 {
 	const char *store = call_text(c, "store"), *staff = call_text(c, "staff");
-	char subject[2 * HTTP_SEGMENT_BYTES];
+	char subject[SUBJECT_BYTES];
 
-	snprintf(subject, sizeof(subject), "%s.%s", store, staff);
-	return api_use_permit(c->req, &staff_proposals, "staff_code", subject,
+	return api_use_permit(c->req, &staff_proposals, "staff_code", format_subject(c, subject),
 			      json_pack("{s:s, s:s, s:s}", "store", store, "staff", staff, "name",
 					name),
 			      call_text(c, "reason"));

@@ -7,6 +7,15 @@ SELECT json_build_object(
 		SELECT coalesce(json_agg(trib.staff_json(e) ORDER BY e.is_disabled, length(e.staff), e.staff), '[]')
 		FROM trib.staff e
 		WHERE e.store = s.store
+	),
+	'proposed', (
+		SELECT coalesce(json_agg(json_build_object(
+			'id', p.id, 'staff', p.terms->'staff', 'name', p.terms->'name', 'rights', p.terms->'rights',
+			'state', p.state, 'decided_reason', p.decided_reason, 'why', p.outcome->'why'
+		) ORDER BY p.id), '[]')
+		FROM trib.proposal p
+		WHERE p.kind = 'employee' AND p.terms->>'store' = s.code AND p.outcome->'changed' IS NULL
+			AND (p.state = 'waiting' OR p.decided_at > now() - interval '7 days')
 	)
 )
 FROM trib.store s
@@ -23,6 +32,24 @@ WHERE NOT EXISTS (SELECT FROM trib.store WHERE code = @store AND store > 0)
 -- columns: name, error
 -- The employee who is to get a code, or the error that forbids it.
 SELECT e.name, trib.staff_obstacle(s.store, @staff, 'code') AS error
+FROM trib.store s
+LEFT JOIN trib.staff e ON e.store = s.store AND e.staff = @staff
+WHERE s.code = @store AND s.store > 0
+{OR_UNKNOWN_STORE};
+
+-- name: find_vacancy(store, staff)
+-- columns: former_name, error
+-- The error that forbids proposing this employee, and the name of the disabled one who has the number. The few waiting
+-- proposals of a store cannot bury the approvers' other work.
+SELECT e.name, coalesce(
+		trib.staff_obstacle(s.store, @staff, 'add'),
+		(
+			SELECT 'staff_proposals_full'
+			FROM trib.proposal
+			WHERE kind = 'employee' AND state = 'waiting' AND terms->>'store' = s.code
+			OFFSET 9 LIMIT 1
+		)
+	) AS error
 FROM trib.store s
 LEFT JOIN trib.staff e ON e.store = s.store AND e.staff = @staff
 WHERE s.code = @store AND s.store > 0

@@ -8,7 +8,9 @@
 #include "common/io/json_text.h"
 #include "common/io/rules/rule_words.h"
 #include "hq/io/approvals/permits.h"
+#include "hq/io/clock.h"
 #include "hq/io/down/rules_change.h"
+#include "hq/io/down/settings.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/cards/adjust.h"
 #include "hq/io/quotas/quota_watch.h"
@@ -313,6 +315,34 @@ const struct proposal_kind integration_proposals = {
 	.rights = RIGHT_BOOKS,
 	.actions = (const char *const[]){ "add_reader", "add_webhook", NULL },
 	.carry_out = permits_grant,
+};
+
+/* ---- employees ---- */
+
+static void on_employee_added(void *proposal, int err, const PGresult *rows, const char *message)
+{
+	const struct proposal *p = proposal;
+
+	settings_changed(p->h, json_text_or_null(p->terms, "store"));
+	proposals_carried_out(NULL, err, rows, message);
+}
+
+static void carry_out_employee(const struct proposal *p)
+{
+	char *terms = json_dumps(p->terms, JSON_COMPACT), now_ms[24];
+
+	snprintf(now_ms, sizeof(now_ms), "%lld", (long long)hq_wall_ms());
+	db_query(p->h->decisions, add_employee_sql, 3,
+		 (const char *const[]){ p->id, terms, now_ms }, on_employee_added,
+		 (void *)(uintptr_t)p);
+	free(terms);
+}
+
+const struct proposal_kind employee_proposals = {
+	.name = "employee",
+	.rights = RIGHT_STORES,
+	.actions = (const char *const[]){ "add", NULL },
+	.carry_out = carry_out_employee,
 };
 
 /* ---- users ---- */

@@ -54,6 +54,10 @@ extern const struct proposal_kind host_proposals, relay_proposals;
 /* Permits a manager's code (IC12). The subject is "STORE.NUMBER", and the terms are `store`, `staff` and `name`. */
 extern const struct proposal_kind staff_proposals;
 
+/* A new employee, whom a store's own manager proposes. The subject is "STORE.NUMBER". Terms: `store`, `staff`, `name`
+ * and `rights`; and `former_name`, if a disabled employee has the number. */
+extern const struct proposal_kind employee_proposals;
+
 /* Permits a reader of the event feed, or a webhook (IC12). The subject is "reader.NAME" or "webhook.NAME". The terms
  * are the `name`, and a webhook's `url` and `types`. */
 extern const struct proposal_kind integration_proposals;

@@ -2,6 +2,9 @@
 -- Carries out a proposal about a quota, and returns the outcome.
 SELECT jsonb_build_object('changed', trib.change_quota(@terms::jsonb, @reason))
 
+-- name: add_employee(proposal, terms, now_ms)
+SELECT trib.add_proposed_employee(@proposal::int8, @terms::jsonb, @now_ms::int8)
+
 -- name: published(version, proposal)
 -- The outcome of a proposal whose version of the rules exists already. Either HQ published it before a restart, or
 -- somebody else took the number. There is no row if the version is still free.

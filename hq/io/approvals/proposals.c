@@ -44,7 +44,7 @@ static const struct proposal_kind *const kinds[] = {
 	&recipient_proposals,   &settings_proposals,
 	&transfer_proposals,    &card_number_proposals,
 	&retention_proposals,   &refund_decision_proposals,
-	&rule_change_proposals,
+	&rule_change_proposals, &employee_proposals,
 };
 
 struct waiter {

@@ -22,11 +22,13 @@ enum right { /* the numbers are stored */
 	RIGHT_CHANGE_CARDS = 1 << 8,
 	RIGHT_CRM =
 		1 << 9, /* only trib-crm has it, and may make no call that does not name it (CR1) */
+	RIGHT_ADD_STAFF = 1 << 10, /* without RIGHT_APPROVE, it only makes a proposal */
 };
 
 #define RIGHTS_TO_READ (RIGHT_BOOKS | RIGHT_STORES | RIGHT_EXCEPTIONS | RIGHT_CARDS | RIGHT_RULES)
-#define RIGHTS_ALL \
-	(RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS | RIGHT_CHANGE_CARDS)
+#define RIGHTS_ALL                                                                           \
+	(RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS | RIGHT_CHANGE_CARDS | \
+	 RIGHT_ADD_STAFF)
 
 enum role_scope { /* what limits the stores that a role's users see */
 	ROLE_SCOPE_CHAIN,

@@ -14,11 +14,11 @@ from hq_case import HQ, WHY, HqCase
 
 READING = {"books", "stores", "exceptions", "cards", "rules"}
 RIGHTS = {
-    "operations": READING | {"propose", "approve", "change_cards"},
+    "operations": READING | {"propose", "approve", "change_cards", "add_staff"},
     "finance": READING - {"rules"} | {"propose"},
     "rule_author": {"rules", "propose"},
     "support": {"cards", "propose", "change_cards"},
-    "regional_manager": {"stores"},
+    "regional_manager": {"stores", "add_staff"},
     "auditor": READING,
     "admin": {"users"},  # since two users can approve
     "crm": {"crm"},

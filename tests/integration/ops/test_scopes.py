@@ -115,7 +115,8 @@ class Scopes(HqCase):
             if op.name == "listStatementLines":
                 text = text.replace(f'"other_entity": "{OTHER_ENTITY}"', "")
             is_read = op.method == "GET" or op.name == "lookUpArticles"  # whose SKUs are too long for a query
-            if status >= 500 or status < 300 and (not is_read or FOREIGN.search(text)):
+            is_allowed = is_read or (op.name, status) == ("addStaff", 202) and OTHER not in target
+            if status >= 500 or status < 300 and (not is_allowed or FOREIGN.search(text)):
                 faults.append(f"{role}: {op.method} {target}: {status} {text[:600]}")
             if status == 200:
                 answered.add(op.name)
