@@ -123,7 +123,8 @@ paths:
       operationId: listStoreOffers
       tags: [Rules]
       summary: The rules in force at the caller's stores
-      x-rights: [stores]
+      description: Each user may read them, because members ask support and the stores about them.
+      x-rights: []
       x-flags: [regional, costly, summed]
       x-statement: store_offers
       responses:
