@@ -59,6 +59,7 @@ CREATE TABLE trib.article (
 	min_stock bigint,              -- in pieces; null also if it is not stocked, or not on sale
 	is_stocked boolean NOT NULL,
 	unit text,
+	is_option boolean NOT NULL DEFAULT false,
 	PRIMARY KEY (sku, store)
 );
 

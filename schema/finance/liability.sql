@@ -111,11 +111,12 @@ $$;
 
 -- Returns, as JSON, the stores whose latest entries a total may lack: those that are not online, or not fully booked.
 -- `behind` names at most 1,000 of them, and prefers those that are offline. `stores` and `complete` count all.
-CREATE OR REPLACE FUNCTION trib.coverage() RETURNS jsonb LANGUAGE sql STABLE AS $$
+-- `of_store` is the code of the only store that the total has, if any.
+CREATE OR REPLACE FUNCTION trib.coverage(of_store text DEFAULT NULL) RETURNS jsonb LANGUAGE sql STABLE AS $$
 	WITH status AS MATERIALIZED (
 		SELECT store, state, last_seen, state <> 'online' OR stored_seq > booked_seq AS is_behind
 		FROM book.store_status
-		WHERE state NOT IN ('new', 'closed')
+		WHERE state NOT IN ('new', 'closed') AND (of_store IS NULL OR store = of_store)
 	), named AS (
 		SELECT * FROM status WHERE is_behind ORDER BY state = 'online', store LIMIT 1000
 	)

@@ -135,7 +135,7 @@ CREATE OR REPLACE FUNCTION trib.billed_refunds(of_payment text) RETURNS jsonb LA
 $$;
 
 -- Returns a page of the list, as the API's answer: the newest rows before the one with the id `after`, which is '0' for
--- the first page. `of_store` and `of_number` may be null. See trib.late_tickets() for the role.
+-- the first page. `of_store` and `of_number` may be null. See trib.open_tickets() for the role.
 CREATE OR REPLACE FUNCTION trib.list_refunds(
 	only_waiting boolean, of_store text, of_number text, after text, most integer
 )

@@ -234,7 +234,13 @@ LANGUAGE sql STABLE AS $$
 			'refunds', coalesce(sum(amount) FILTER (WHERE is_today AND kind = trib.kind_no('refund')), 0),
 			'sales_count', coalesce(sum(count) FILTER (WHERE is_today AND kind = trib.kind_no('sale')), 0),
 			'sales_last_week',
-				coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = trib.kind_no('sale')), 0)
+				coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = trib.kind_no('sale')), 0),
+			'new_members', (
+				SELECT coalesce(sum(m.n1), 0)
+				FROM trib.store o
+				JOIN trib.report_sum m ON m.store = o.store AND m.day = trib.day_at(o, now())
+				WHERE o.store = s.store AND m.topic = 'members' AND m.period = 'day'
+			)
 		)
 	FROM unnest(stores) s(store)
 	LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_elapsed
@@ -242,13 +248,16 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns today's sales and top-ups beside last week's, as JSON, from the result of trib.store_hours(). Stores that are
--- offline or fenced are left out on both sides, because their figures of today are incomplete.
-CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
+-- offline or fenced are left out on both sides, because their figures of today are incomplete. `stores` is what
+-- that function was given.
+CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[], stores integer[])
+RETURNS jsonb
+LANGUAGE sql STABLE AS $$
 	WITH offline AS MATERIALIZED (
 		SELECT s.store
 		FROM book.store_status b
 		JOIN trib.store s ON s.code = b.store
-		WHERE b.state IN ('offline', 'fenced')
+		WHERE b.state IN ('offline', 'fenced') AND (stores IS NULL OR s.store IN (SELECT unnest(stores)))
 	),
 	sums AS (
 		SELECT k.name,
@@ -294,15 +303,15 @@ LANGUAGE sql STABLE AS $$
 	) d
 $$;
 
--- Returns since when each ticket has waited for a reply, if that is more than 48 hours. HQ reads for its users with a
--- role that has no right on `crm`.
-CREATE OR REPLACE FUNCTION trib.late_tickets()
-RETURNS SETOF timestamptz
+-- Returns the tickets that wait for a reply. `store` is a code, or null. HQ reads for its users with a role that has no
+-- right on `crm`.
+CREATE OR REPLACE FUNCTION trib.open_tickets()
+RETURNS TABLE (is_complaint boolean, store text, since timestamptz)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-	SELECT waits_since FROM crm.ticket WHERE state = 'open' AND waits_since < now() - interval '48 hours'
+	SELECT kind = 'complaint', store, waits_since FROM crm.ticket WHERE state = 'open'
 $$;
 
--- Returns when each refund that needs finance was made. See trib.late_tickets() for the role.
+-- Returns when each refund that needs finance was made. See trib.open_tickets() for the role.
 CREATE OR REPLACE FUNCTION trib.waiting_refunds()
 RETURNS SETOF timestamptz
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -323,6 +332,28 @@ CREATE OR REPLACE FUNCTION trib.hosts_off() RETURNS TABLE (store integer, refuse
 	GROUP BY s.store
 $$;
 
+-- Returns the tasks that wait for a decision or a reply of the user `who`, who has these rights. The console's header
+-- counts them on each page, so they are cheap to find. A ticket is late after 48 hours.
+CREATE OR REPLACE FUNCTION trib.inbox(who text, rights text[])
+RETURNS TABLE (sort_key integer, kind text, n bigint, since timestamptz, level text, link text, name jsonb)
+LANGUAGE sql STABLE AS $$
+	SELECT 0, 'proposal', count(*), min(proposed_at), 'info', '/approvals', NULL::jsonb
+	FROM trib.proposal
+	WHERE state = 'waiting' AND proposed_by <> who AND rights @> '{approve}'
+	UNION ALL
+	SELECT 1, CASE WHEN is_complaint THEN 'complaint' ELSE 'ticket' END, count(*), min(since),
+		CASE WHEN min(since) < now() - interval '48 hours' THEN 'danger' ELSE 'warning' END, '/complaints',
+		(array_agg(CASE WHEN s.store > 0 THEN trib.name_of(s) END ORDER BY since))[1]
+	FROM trib.open_tickets() t
+	LEFT JOIN trib.store s ON s.code = t.store
+	WHERE rights @> '{change_cards}'
+	GROUP BY is_complaint
+	UNION ALL
+	SELECT 1, 'exception', count(*), min(opened_at), 'danger', '/exceptions', NULL
+	FROM trib.exception
+	WHERE state = 'open' AND rights @> '{exceptions, propose}'
+$$;
+
 -- Returns what needs the attention of the user `who`, who has these rights, as a JSON array. The console has the text
 -- for each kind. A relay that is offline is one task, which counts its stores; they get no task of their own.
 CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
@@ -341,9 +372,7 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		'[]'
 	)
 	FROM (
-		SELECT 1, 'exception', count(*), min(opened_at), 'danger', '/exceptions', NULL::jsonb
-		FROM trib.exception
-		WHERE state = 'open' AND rights @> '{exceptions, propose}'
+		SELECT * FROM trib.inbox(who, rights)
 		UNION ALL
 		SELECT 2, 'relay_offline', count(*), o.since, 'danger', '/stores?region=' || o.region,
 			jsonb_build_object('zh', o.name, 'en', o.name)
@@ -407,10 +436,6 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		FROM trib.waiting_refunds() since
 		WHERE rights @> '{books, propose}'
 		UNION ALL
-		SELECT 3, 'ticket_late', count(*), min(since), 'warning', '/tickets?state=open', NULL
-		FROM trib.late_tickets() since
-		WHERE rights @> '{cards}'
-		UNION ALL
 		SELECT 3, 'stock_low', count(*), NULL, 'warning', '/stock?show=low',
 			trib.display_name_of('article', (array_agg(sku ORDER BY level - min_level, sku))[1])
 		FROM book.stock
@@ -428,25 +453,25 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 			ORDER BY e.excess DESC, e.month, s.code, e.category
 			LIMIT 1
 		)
-		UNION ALL
-		SELECT 4, 'proposal', count(*), min(proposed_at), 'info', '/approvals', NULL
-		FROM trib.proposal
-		WHERE state = 'waiting' AND proposed_by <> who AND rights @> '{approve}'
 	) t(sort_key, kind, n, since, level, link, name)
 	WHERE n > 0
 $$;
 
 -- Returns the answer to `GET /v1/today`. `liability` is what customers still have of the value that was sold by the
 -- stores which the reader sees. `stores` has at most `most` stores whose codes come after `after_code`; all sums are
--- over all.
-CREATE OR REPLACE FUNCTION trib.today(who text, rights text[], after_code text, most integer) RETURNS jsonb
+-- over all. With the code `of_store`, everything but the tasks is about that store alone.
+CREATE OR REPLACE FUNCTION trib.today(who text, rights text[], of_store text, after_code text, most integer)
+RETURNS jsonb
 LANGUAGE sql STABLE AS $$
-	WITH hours AS MATERIALIZED (SELECT trib.store_hours(NULL)),
+	WITH chosen(stores) AS MATERIALIZED (
+		SELECT CASE WHEN of_store IS NOT NULL THEN ARRAY(SELECT store FROM trib.store WHERE code = of_store) END
+	),
+	hours AS MATERIALIZED (SELECT trib.store_hours((TABLE chosen))),
 	t AS MATERIALIZED (SELECT * FROM unnest((TABLE hours))),
 	page AS MATERIALIZED (
 		SELECT s.store, s.code
 		FROM trib.store s
-		WHERE s.store > 0 AND s.code > after_code
+		WHERE s.store > 0 AND s.code > after_code AND s.code = coalesce(of_store, s.code)
 			AND (s.state NOT IN ('new', 'closed') OR s.store IN (SELECT store FROM t))
 		ORDER BY s.code
 		LIMIT most
@@ -462,7 +487,7 @@ LANGUAGE sql STABLE AS $$
 				)
 			) AS hour
 		FROM trib.store s
-		WHERE store > 0
+		WHERE store > 0 AND code = coalesce(nullif(of_store, 'HQ'), code)
 	),
 	by_hour AS (
 		SELECT hour,
@@ -488,8 +513,8 @@ LANGUAGE sql STABLE AS $$
 		FROM (VALUES (35, 'top_ups'), (36, 'sales'), (-36, 'walk_in_sales'), (37, 'refunds')) k(kind, name)
 	) || jsonb_build_object(
 		'business_day', now.day,
-		'coverage', trib.coverage(),
-		'comparison', trib.week_comparison((TABLE hours)),
+		'coverage', trib.coverage(of_store),
+		'comparison', trib.week_comparison((TABLE hours), (TABLE chosen)),
 		'tasks', trib.tasks(who, rights),
 		'liability', (
 			SELECT jsonb_build_object(
@@ -498,7 +523,11 @@ LANGUAGE sql STABLE AS $$
 			)
 			FROM trib.posting
 			WHERE ledger_account IN (2, 3) -- 2 principal, 3 bonus
-				AND party1 IN (SELECT store FROM trib.store WHERE store > 0 OR trib.sees_chain())
+				AND party1 IN (
+					SELECT store
+					FROM trib.store
+					WHERE (store > 0 OR trib.sees_chain()) AND code = coalesce(of_store, code)
+				)
 		),
 		'by_hour', (
 			SELECT coalesce(

@@ -897,6 +897,55 @@ BEGIN
 END
 $$;
 
+-- Returns the figures of Today that the reports have too. `r` ends today. As in Today's other figures, each store
+-- counts with its own business day, so the request is split where these differ. Options, such as a large cup, are no
+-- best sellers.
+CREATE OR REPLACE FUNCTION trib.day_details(r trib.report_request) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	WITH parts AS MATERIALIZED (
+		SELECT (
+			day, day, 'total', array_agg(store ORDER BY store),
+			array_agg(coalesce(region, 0) ORDER BY store),
+			r.is_chain AND count(*) OVER () = 1, false, NULL, NULL
+		)::trib.report_request AS part
+		FROM trib.store s,
+			LATERAL (
+				SELECT CASE
+					WHEN store > 0 AND state = 'enrolled' THEN trib.day_at(s, now())
+					ELSE r.to_day
+				END
+			) d(day)
+		WHERE store IN (SELECT unnest(r.stores))
+		GROUP BY day
+	),
+	totals AS (
+		SELECT t.*
+		FROM parts, trib.report_rows('sales', part, 'total', NULL) x,
+			jsonb_to_record(x.figures) t(received numeric, sales numeric, orders numeric, check_ins numeric)
+	),
+	best AS (
+		SELECT item, sum(n5) AS qty, sum(n2 - n3 - n4) AS net
+		FROM parts, trib.report_groups(part, 'sku', true)
+		WHERE item <> '' AND item NOT IN (SELECT sku FROM trib.article WHERE is_option)
+		GROUP BY item
+		HAVING sum(n2 - n3 - n4) > 0
+		ORDER BY net DESC, item
+		LIMIT 5
+	)
+	SELECT jsonb_build_object(
+		'received', coalesce(sum(received), 0),
+		'average_order', round(sum(sales) / nullif(greatest(sum(orders - coalesce(check_ins, 0)), 0), 0)),
+		'new_members', (SELECT coalesce(sum(n1), 0) FROM parts, trib.report_groups(part, 'members', false)),
+		'best_sellers', (
+			SELECT coalesce(jsonb_agg(jsonb_build_object(
+				'sku', item, 'sku_name', trib.sold_name(item), 'qty', qty, 'net', net,
+				'qty_unit', (SELECT min(unit) FROM trib.article WHERE sku = item)
+			) ORDER BY net DESC, item), '[]')
+			FROM best
+		)
+	)
+	FROM totals
+$$;
+
 -- Returns the fields that name a group in the API's answer.
 CREATE OR REPLACE FUNCTION trib.report_label(name text, r trib.report_request, key integer, item text)
 RETURNS jsonb
@@ -1018,7 +1067,9 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	END || CASE
 		WHEN trib.is_timed($1, 'total') AND r.until_minute IS NOT NULL AND r.from_day = r.to_day
 			AND compare = 'previous'
-			THEN jsonb_build_object('comparison', trib.week_comparison(trib.store_hours(r.stores)))
+			THEN jsonb_build_object(
+				'comparison', trib.week_comparison(trib.store_hours(r.stores), r.stores)
+			)
 		ELSE '{}'
 	END
 	FROM trib.compared_range(r.from_day, r.to_day, r.until_minute IS NULL, compare) c

@@ -33,15 +33,42 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
+  /v1/inbox:
+    get:
+      operationId: countInbox
+      tags: [Proposals]
+      summary: Count what waits for the caller's decision or reply
+      description: A count is 0 if the caller may not act on such things.
+      x-rights: [propose]
+      x-handler: call_count_inbox
+      responses:
+        '200':
+          description: The answer.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [proposals, exceptions, tickets]
+                properties:
+                  proposals: {type: integer, description: Those of other users that wait for approval.}
+                  exceptions: {type: integer, description: The open ones.}
+                  tickets: {type: integer, description: Those that wait for a reply.}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
   /v1/today:
     get:
       operationId: getToday
       tags: [Stores]
       summary: What came in today in the caller's stores, and what needs their attention
+      description: With `store`, the `tasks` are still those of all the caller's stores.
       x-rights: [stores]
       x-flags: [regional, summed]
       x-handler: call_show_today
-      parameters: [{$ref: '#/components/parameters/storeCursor'}, {$ref: '#/components/parameters/limit'}]
+      parameters:
+        - {$ref: '#/components/parameters/reportStore'}
+        - {$ref: '#/components/parameters/storeCursor'}
+        - {$ref: '#/components/parameters/limit'}
       responses:
         '200': {description: The answer., content: {application/json: {schema: {$ref: '#/components/schemas/Today'}}}}
         4XX: {$ref: '#/components/responses/Refused'}
@@ -95,6 +122,25 @@ components:
             amount: {type: integer}
             count: {type: integer}
             last_week: {type: integer}
+        received:
+          type: integer
+          description: >-
+            The money that came in for sales and top-ups, less refunds. This and the next three fields are as in the
+            reports, and a relay does not have them.
+        average_order: {type: [integer, 'null']}
+        new_members: {type: integer}
+        best_sellers:
+          type: array
+          description: The five articles with the largest sales, without options. Refunds are deducted.
+          items:
+            type: object
+            required: [sku, sku_name, qty, net]
+            properties:
+              sku: {type: string}
+              sku_name: {anyOf: [{$ref: '#/components/schemas/Text'}, {type: 'null'}]}
+              qty: {type: integer, description: In thousandths.}
+              qty_unit: {type: [string, 'null']}
+              net: {type: integer}
         comparison: {$ref: '#/components/schemas/WeekComparison'}
         liability:
           type: object

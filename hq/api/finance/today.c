@@ -15,6 +15,12 @@ void call_show_today(struct call *c)
 	call_query_row(c, via_reader, STATEMENT(today), call_reply_row);
 }
 
+void call_count_inbox(struct call *c)
+{
+	call_set(c, "rights", rights_json(api_caller(c->req)->rights));
+	call_query_row(c, via_reader, STATEMENT(inbox), call_reply_row);
+}
+
 static bool has_several_users(void)
 {
 	size_t n = 0;

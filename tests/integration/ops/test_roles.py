@@ -60,6 +60,11 @@ def _(_case):
                                        "stores/0101/incarnations", "limits", "quotas", "regions", "regions/1")]
 
 
+@action("Count what waits for a decision or a reply", "查看待办的数量")
+def _(_case):
+    return ["GET inbox"]
+
+
 @action("See a new chain's first steps", "查看开业准备的进度")
 def _(_case):
     return ["GET first-steps"]
@@ -71,7 +76,7 @@ def _(_case):
                                                "staff", "price-changes")]
 
 
-@action("See the sales by article and category", "按商品和品类查看销售")
+@action("See the sales by article and category", "按商品和分类查看销售")
 def _(_case):
     return ["GET reports/sales?by=sku", "GET reports/sales?by=category"]
 
@@ -175,7 +180,7 @@ def _(_case):
     return ["GET store-names"]
 
 
-@action("Read the names of tiers and categories", "查看等级和品类的名称")
+@action("Read the names of tiers and categories", "查看等级和分类的名称")
 def _(_case):
     return ["GET members/conditions"]
 
@@ -252,10 +257,15 @@ def _(_case):
     return ["GET stores/0101/staff"]
 
 
-@action("Add, change or disable an employee", "添加、修改或停用员工")
-def _(_case):
-    return [("POST stores/0101/staff", {"staff": "7", "name": "Li", "rights": ["sell"], **WHY}),
-            ("POST stores/0101/staff/7/settings", {"rights": [], **WHY}), ("POST stores/0101/staff/7/disable", WHY)]
+@action("Add an employee", "添加员工")
+def _(case):
+    return [("POST stores/0101/staff", {"staff": f"7{next(case.numbers)}", "name": "Li", "rights": ["sell"], **WHY})]
+
+
+@action("Change or disable an employee", "修改或停用员工")
+def _(case):
+    case.ask("boss", "POST stores/0101/staff", {"staff": "7", "name": "Li", "rights": ["sell"], **WHY})
+    return [("POST stores/0101/staff/7/settings", {"rights": [], **WHY}), ("POST stores/0101/staff/7/disable", WHY)]
 
 
 @action("Make a manager's code", "生成店长码")

@@ -125,7 +125,8 @@ class Tickets(PageCase):
         for query in ("state=x", "store=%27", "x=1", "limit=0"):
             self.assertEqual(self.call("GET", f"/v1/crm/tickets?{query}")[0], 400, query)
 
-    def test_a_ticket_is_on_today_after_48_hours_without_a_reply(self):
+    def test_a_ticket_is_on_today_at_once_and_urgent_after_48_hours_without_a_reply(self):
+        self.chain.sql("UPDATE crm.ticket SET state = 'closed', waits_since = NULL")
         member = self.card()
         self.write(self.sign_in(member))
         (ticket,) = self.tickets(member)
@@ -134,11 +135,14 @@ class Tickets(PageCase):
             self.chain.sql(f"UPDATE crm.ticket SET waits_since = waits_since - interval '{hours} hours'"
                            f" WHERE id = {ticket['id']}")
             tasks = self.call("GET", "/v1/today")[1]["tasks"]
-            return [task["count"] for task in tasks if task["kind"] == "ticket_late"]
-        before = late(47), late(2)
+            return [task["level"] for task in tasks if task["link"] == "/complaints"]
+
+        def counted():
+            return self.call("GET", "/v1/inbox")[1]["tickets"]
+        before = late(0), late(47), late(2), counted()
         self.reply(ticket, "好的")
 
-        self.assertEqual((*before, late(0)), ([], [1], []))
+        self.assertEqual((*before, late(0), counted()), (["warning"], ["warning"], ["danger"], 1, [], 0))
 
     def test_texts_are_encrypted_exported_and_forgotten(self):
         member, visitor = self.asked()
