@@ -429,13 +429,16 @@ components:
         entity: {type: [string, 'null']}
         rights:
           type: array
-          items: {type: string, enum: [books, stores, exceptions, cards, rules, propose, approve, users, change_cards]}
+          items:
+            type: string
+            enum: [books, stores, exceptions, cards, rules, propose, approve, users, change_cards, add_staff]
         has_approver:
           type: boolean
           description: 'False: nobody else may approve, so what the caller proposes is done at once.'
         rules_need_approval:
           type: boolean
           description: 'False: the rules that the caller proposes are published at once.'
+        console_domain: {type: string, description: 'The public name of the console, if it has one.'}
         has_crm: {type: boolean, description: 'True: trib-crm is enrolled.'}
         users_need_approval:
           type: boolean

@@ -370,7 +370,7 @@ components:
         entities:
           type: array
           items: {type: string}
-          description: 'Without `with`: the legal entities of all stores, whatever the filters.'
+          description: 'The legal entities of all stores, whatever the filters.'
         total_sales: {type: integer, description: "With `with=today`: today's sales of the stores on all pages."}
         total_offline: {type: integer, description: 'With `with=today`: how many of them are offline or fenced.'}
         offline_relays:

@@ -35,7 +35,7 @@ static json_t *session_json(const struct hqd *h, const struct user *u, bool is_s
 	bool is_admin = u == users_admin();
 	json_t *scope = scope_to_json(u->scope);
 	json_t *session = json_pack(
-		"{s:s, s:{s:s, s:s}, s:O?, s:o, s:b, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o, s:b}",
+		"{s:s, s:{s:s, s:s}, s:O?, s:o, s:b, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o, s:b, s:s*}",
 		"name", u->name, "role", "zh", word("role", u->role->name, true), "en",
 		word("role", u->role->name, false), "region",
 		json_array_get(json_object_get(scope, "regions"), 0), "rights",
@@ -47,7 +47,10 @@ static json_t *session_json(const struct hqd *h, const struct user *u, bool is_s
 		"chain", h->chain_name, "time_zone", time_zone_name(), "has_totp",
 		users_has_totp(u), "needs_totp", is_signed_in && api_needs_totp(h, u),
 		"recovery_codes_left", second_factor_count_recovery_codes(u), "token_ends",
-		api_time(u->token.ends_ms), "has_crm", crm_is_enrolled());
+		api_time(u->token.ends_ms), "has_crm", crm_is_enrolled(), "console_domain",
+		config_has(h->config, "hq", "console_domain") ?
+			config_string(h->config, "hq", "console_domain") :
+			NULL);
 
 	json_decref(scope);
 	return scope_add_to(session, u->scope);

@@ -36,6 +36,9 @@ found AS MATERIALIZED (
 	SELECT store FROM found WHERE code > coalesce(@cursor::text, '') ORDER BY code LIMIT @limit::int4
 )
 
+-- fragment: ENTITIES
+ARRAY(SELECT DISTINCT entity FROM trib.store WHERE store > 0 ORDER BY 1)
+
 -- name: stores(store)
 -- columns: code, store, region, entity, state, incarnation, stored_seq, relayed_seq, booked_seq, down_seq,
 --   down_applied, rules_version, software, seen, time_zone, cutoff_min, allows_top_ups, phone, queued_count,
@@ -53,7 +56,7 @@ WITH {STORE_PAGE}
 SELECT {STORE_COLUMNS}, {STORE_NAME},
 	CASE WHEN @cursor IS NULL AND row_number() OVER (ORDER BY s.code) = 1 THEN jsonb_build_object(
 		'total', (SELECT count(*) FROM found),
-		'entities', ARRAY(SELECT DISTINCT entity FROM trib.store WHERE store > 0 ORDER BY 1)
+		'entities', {ENTITIES}
 	) END
 FROM (SELECT) one
 LEFT JOIN page p ON true
@@ -71,6 +74,7 @@ WITH {STORE_PAGE}, hours AS MATERIALIZED (
 SELECT {STORE_COLUMNS}, t.more,
 	CASE WHEN @cursor IS NULL AND row_number() OVER (ORDER BY s.code) = 1 THEN jsonb_build_object(
 		'total', (SELECT count(*) FROM found),
+		'entities', {ENTITIES},
 		'total_offline', (
 			SELECT count(*)
 			FROM found f
