@@ -363,7 +363,7 @@ const struct command member_commands[] = {
 	  .options = { { "store", "CODE", false, "only with this home store",
 			 "只列出在该门店开卡的" },
 		       { "category", "ID", false, "only who has bought this category",
-			 "只列出买过该品类的" },
+			 "只列出买过该分类的" },
 		       { "where", "JSON", false, "further conditions, as in a segment",
 			 "更多条件，写法与分群相同" },
 		       { "tier", "ID", false, "only with the tier of this id; '' for no tier",

@@ -92,7 +92,7 @@ static int period_show(struct ctl *ctl, const struct args *args)
 	if (json_array_size(rows) > 0 || ctl->format != FORMAT_TABLE)
 		return print_rows(ctl, rows);
 	puts(T("Nothing is missing, and nothing came from a closed month.",
-	       "没有未了事项，也没有跨期补记的流水。"));
+	       "没有待处理事项，也没有跨期补记的流水。"));
 	json_decref(rows);
 	return EXIT_OK;
 }
@@ -138,7 +138,7 @@ static int period_close(struct ctl *ctl, const struct args *args)
 		(void)json_object_set(proposal, "lacks", lacks);
 	} else if (r == EXIT_OK && json_array_size(lacks) > 0) {
 		puts(T("The month is incomplete. Closing it anyway needs dual approval:\n",
-		       "该月还有以下未了事项，两人同意后仍可月结：\n"));
+		       "该月还有以下待处理事项，两人同意后仍可月结：\n"));
 		r = print_rows(ctl, json_incref(lacks));
 		putchar('\n');
 	}
@@ -164,10 +164,10 @@ const struct command period_commands[] = {
 	{ .verb = { "show", period_show },
 	  .positions = { { "MONTH", true } },
 	  .en = "Show what came into a month from closed ones, and what is missing in it",
-	  .zh = "查看某月的跨期补记流水和未了事项",
+	  .zh = "查看某月的跨期补记流水和待处理事项",
 	  .more_en =
 		  "MONTH is written as 2026-12. A closed month shows what lacked when it was closed.",
-	  .more_zh = "MONTH 的写法如 2026-12。已月结的月份显示月结当时的未了事项。" },
+	  .more_zh = "MONTH 的写法如 2026-12。已月结的月份显示月结当时的待处理事项。" },
 	{ .verb = { "balances", period_balances },
 	  .positions = { { "MONTH", true }, { "ENTITY", false } },
 	  .en = "Show each legal entity's assets and liabilities at the end of a month",
@@ -176,7 +176,7 @@ const struct command period_commands[] = {
 	  .positions = { { "MONTH", true } },
 	  .options = { REASON },
 	  .en = "List what is missing in a month, and propose to close it for ever",
-	  .zh = "列出某月的未了事项，并申请月结（不可撤销）",
+	  .zh = "列出某月的待处理事项，并申请月结（不可撤销）",
 	  .more_en = "Another user approves it. Later entries post into the open month.",
 	  .more_zh = "须由另一人批准。此后到达的流水记入未月结的月份。" },
 	{ .verb = { "reopen", period_reopen },

@@ -340,7 +340,7 @@ const struct command report_commands[] = {
 	  .zh = "销售报表：消费、优惠和退款，并与上期对比",
 	  .more_en = "--by also takes hour, tender, cashier, category and sku.",
 	  .more_zh = "--by 还可以是 hour（时段）、tender（支付方式）、cashier（收银员）、\n"
-		     "category（品类）或 sku（商品）。" },
+		     "category（分类）或 sku（商品）。" },
 	{ .verb = { "stored-value", report_stored_value },
 	  .options = OPTIONS(BY_EN, BY_ZH),
 	  .en = "Show how principal and bonus have changed, by issuing store",

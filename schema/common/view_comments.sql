@@ -319,7 +319,7 @@ COMMENT ON VIEW book.receipt_line IS
 	'Each line that was sold. A returned line has negative numbers. 小票的商品行，退货为负数。';
 COMMENT ON COLUMN book.receipt_line.line IS 'Its position in the receipt, from 1. 行号，从 1 开始。';
 COMMENT ON COLUMN book.receipt_line.sku IS 'The article. 商品编码。';
-COMMENT ON COLUMN book.receipt_line.category IS 'Its category. 商品类别。';
+COMMENT ON COLUMN book.receipt_line.category IS 'Its category. 商品分类。';
 COMMENT ON COLUMN book.receipt_line.qty IS 'The quantity, in thousandths. 数量，以千分之一为单位。';
 COMMENT ON COLUMN book.receipt_line.list_amount IS 'The line at the shelf price, in fen. 按标价计的金额（分）。';
 COMMENT ON COLUMN book.receipt_line.selling IS 'The line at the member''s price, in fen. 按会员价计的金额（分）。';
@@ -356,7 +356,7 @@ COMMENT ON COLUMN book.sales_day.walk_in_net IS 'The part of net without a membe
 
 COMMENT ON VIEW book.sales_split IS
 	'The same by tender, cashier, category and SKU. Filter by split_by. '
-	'按支付方式、收银员、品类和商品拆分的销售汇总，查询时请指定 split_by。';
+	'按支付方式、收银员、分类和商品拆分的销售汇总，查询时请指定 split_by。';
 COMMENT ON COLUMN book.sales_split.orders IS 'Orders, less cancellations. 扣除撤销后的订单数。';
 COMMENT ON COLUMN book.sales_split.gross IS
 	'The list amount, less cancellations, in fen; null by tender. 扣除撤销后的原价金额（分），按支付方式拆分时为空。';
@@ -482,7 +482,7 @@ COMMENT ON VIEW book.stock IS
 COMMENT ON COLUMN book.stock.sku IS 'The article. 商品编码。';
 COMMENT ON COLUMN book.stock.name IS 'Its name in the catalog. 商品名称。';
 COMMENT ON COLUMN book.stock.name_en IS 'Its English name, or null. 英文名称，可为空。';
-COMMENT ON COLUMN book.stock.category IS 'Its category. 商品类别。';
+COMMENT ON COLUMN book.stock.category IS 'Its category. 商品分类。';
 COMMENT ON COLUMN book.stock.level IS
 	'The quantity in thousandths; null if it is not stocked. 库存数量，以千分之一为单位；不管理库存的商品为空。';
 COMMENT ON COLUMN book.stock.cost IS

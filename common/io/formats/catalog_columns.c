@@ -186,13 +186,13 @@ static const struct catalog_column columns[] = {
 	{ "variant", "Variation name", "规格", "规格名称|商品规格|菜品规格|规格型号|规格值|杯型",
 	  rewrite_variant },
 	{ "name_en", "English name", "英文名称", "英文名|商品英文名称", NULL },
-	{ "category", "Category", "类别",
-	  "分类|商品分类|菜品分类|商品类别|菜品类别|分类名称|类别名称|所属分类|店内分类|商品分组|分组|"
+	{ "category", "Category", "分类",
+	  "类别|商品分类|菜品分类|商品类别|菜品类别|分类名称|类别名称|所属分类|店内分类|商品分组|分组|"
 	  "一级分类|店内一级分类|大类|二级分类|中类|小类|品类|商品类目|reportingcategory|categories|"
 	  "department",
 	  NULL },
-	{ "category_name", "Category label", "类别显示名", "", NULL },
-	{ "category_name_en", "English category label", "类别英文名", "", NULL },
+	{ "category_name", "Category label", "分类显示名", "", NULL },
+	{ "category_name_en", "English category label", "分类英文名", "", NULL },
 	{ "price_yuan", "Price (yuan)", "售价（元）",
 	  "销售价|零售价|售卖价|销售价格|零售价格|售卖价格|销售单价|门店售价|商品售价|商品价格|菜品价格|"
 	  "价格|单价|定价|标价|retailprice|sellingprice|unitprice",
@@ -214,7 +214,7 @@ static const struct catalog_column columns[] = {
 	  "计价单位|销售单位|售卖单位|主单位|基本单位|计量单位|商品单位|库存单位", rewrite_unit },
 	{ "weighed", "Sold by weight", "是否称重", "计价方式|称重商品|是否称重商品",
 	  rewrite_weighed },
-	{ "option_for", "Option for", "做法适用类别", "适用类别|适用分类|加料适用分类", NULL },
+	{ "option_for", "Option for", "做法适用分类", "适用类别|适用分类|加料适用分类", NULL },
 	{ "option_group", "Option group", "做法组", "做法分组|口味组|modifierset|modifiergroup",
 	  NULL },
 	{ "options", "Own options", "专用做法编码", "", NULL },

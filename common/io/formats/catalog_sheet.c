@@ -600,7 +600,7 @@ static void add_notes(struct reading *r)
 	if (count_filled(r->rows, "category") > 0)
 		note_articles(r, "category", "|",
 			      T("without a category; are cells merged?",
-				"没有类别，请检查是否有合并单元格"));
+				"没有分类，请检查是否有合并单元格"));
 	if (n_counted > 0)
 		(void)json_array_append_new(
 			r->notes,

@@ -178,7 +178,7 @@ void segment_read(struct body_scope *s)
 		   "must be the code of a store");
 	read_texts(s, "status", LIST_MAX, TEXT_BYTES, is_status, "只能是 active、blocked 或 closed",
 		   "must be active, blocked or closed");
-	read_texts(s, "category", LIST_MAX, CATEGORY_BYTES, is_category, "必须是品类编号",
+	read_texts(s, "category", LIST_MAX, CATEGORY_BYTES, is_category, "必须是分类编号",
 		   "must be the id of a category");
 	read_days(s, "opened");
 	read_days(s, "last_sale");

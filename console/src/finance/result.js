@@ -173,7 +173,7 @@ export const Result = reportScreen({
       </p>
       <${ProfitChart} report=${report} />
       <${Months} report=${report} name="profit" columns=${profitColumns()} />
-      <p class="save"><a href="#/expenses">${t('查看费用与预算', 'See the expenses and budgets')}</a></p>
+      <p class="save"><a href="#/expenses">${t('查看费用与收支', 'See the expenses and budgets')}</a></p>
     </section>
     <section class="card groups">
       <h2>${t('净额的构成', 'What the net is made of')}</h2>

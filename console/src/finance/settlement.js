@@ -24,7 +24,7 @@ const closingInWords = ({ by, approved_by: approver, at }) =>
 /* Each kind once, since a month may lack thousands of days. */
 const Blockers = ({ data: { blockers, state, period } }) => html`<section class="card blockers">
   <h2>
-    ${state === 'open' ? t('未了事项', 'Open items') : t('月结时的未了事项', 'Open items at month close')}
+    ${state === 'open' ? t('待处理事项', 'Open items') : t('月结时的待处理事项', 'Open items at month close')}
   </h2>
   <ul class="checklist">
     ${[...new Set(blockers.map(({ kind }) => kind))].map(kind => {
@@ -161,7 +161,7 @@ const Month = {
       openForm({
         title: () => t(`申请 ${period} 月结`, `Close month ${period}`),
         effect: () =>
-          (blockers.length > 0 ? t('本月仍有未了事项。', 'This month still has open items. ') : '') +
+          (blockers.length > 0 ? t('本月仍有待处理事项。', 'This month still has open items. ') : '') +
           t(
             '月结后本月账目、商品成本和费用将锁定，且不可撤销。',
             'A closed month is locked, with its cost of goods and its expenses. This cannot be undone.',
@@ -176,7 +176,7 @@ const Month = {
       })
 
     return () =>
-      html`<${Page} title=${t('跨店结算', 'Settlement') + (state.data ? ' ' + state.data.period : '')} of=${state}>
+      html`<${Page} title=${t('月结与跨店结算', 'Settlement') + (state.data ? ' ' + state.data.period : '')} of=${state}>
         ${{
           actions: data => html`
             <${MonthChoice} months=${data.months} period=${data.period} />

@@ -9,7 +9,7 @@ export const columns = () => ({
   sku: t('编码', 'SKU'),
   name: t('名称', 'Name'),
   name_en: t('英文名称', 'English name'),
-  category: t('类别', 'Category'),
+  category: t('分类', 'Category'),
   price_yuan: t('售价（元）', 'Price (yuan)'),
   next_price_yuan: t('新售价（元）', 'Next price (yuan)'),
   next_from: t('调价日期', 'Next price from'),
@@ -19,7 +19,7 @@ export const columns = () => ({
   points: t('兑换积分', 'Points'),
   cost_yuan: t('成本（元）', 'Cost (yuan)'),
   stores: t('仅限门店', 'Only in stores'),
-  option_for: t('做法适用类别', 'Option for'),
+  option_for: t('做法适用分类', 'Option for'),
   option_group: t('做法组', 'Option group'),
   options: t('专用做法编码', 'Own options'),
   service: t('是否服务项目', 'Is a service'),
@@ -32,8 +32,8 @@ export const columns = () => ({
 /* Also those that the table has no column for. `catalog_columns.c` must know each of these titles. */
 export const columnTitles = () => ({
   ...columns(),
-  category_name: t('类别显示名', 'Category label'),
-  category_name_en: t('类别英文名', 'English category label'),
+  category_name: t('分类显示名', 'Category label'),
+  category_name_en: t('分类英文名', 'English category label'),
 })
 
 /* The columns that say yes or no, and what an empty cell means. */
@@ -210,7 +210,7 @@ function categoryChanges(text, textBefore) {
     .filter(([id, category]) => before.has(id) && names(category) !== names(before.get(id)))
     .map(([id, category]) => ({
       id: '\n' + id,
-      label: () => t('类别', 'Category'),
+      label: () => t('分类', 'Category'),
       text: () => names(category),
       was: () => names(before.get(id)),
       change: 'changed',

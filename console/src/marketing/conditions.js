@@ -126,7 +126,7 @@ const OF_BOOKS = {
   balance: ['余额', 'Balance', MONEY],
   opened: ['开卡日期', 'Opened', DAYS],
   last_sale: ['最近消费', 'Last sale', DAYS],
-  category: ['买过的品类', 'Has bought a category', CATEGORIES],
+  category: ['买过的分类', 'Has bought a category', CATEGORIES],
 }
 
 const CONDITIONS = {

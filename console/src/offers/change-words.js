@@ -105,6 +105,7 @@ function rankInWords(after, source) {
 export function changeInWords(change, source) {
   const { label, words, isValue } = termsOf(change, source)
   const { old, new: value, after } = change
+  if (!old && change.column?.startsWith('next_')) return `${label} ${words(value)}`
   if (isValue) return `${label} ${words(old)} → ${words(value)}`
   const rank = change.section === 'tiers' ? rankInWords(after, source) : ''
   if (!old && !value) return t(`调整顺序：${label}`, `Move ${label}`) + rank

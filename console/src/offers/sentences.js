@@ -190,8 +190,8 @@ function clauses() {
   const onSale = asks.filter(ask => ['starts_at', 'ends_at', 'stores', 'regions'].includes(ask.path))
   const covers = [
     clause('sku', t('商品', 'Articles'), [], 'articles'),
-    clause('categories', t('类别', 'Categories'), [], 'categories'),
-    clause('categories_except', t('排除类别', 'Excluded categories'), [], 'categories'),
+    clause('categories', t('分类', 'Categories'), [], 'categories'),
+    clause('categories_except', t('排除分类', 'Excluded categories'), [], 'categories'),
   ]
   const bearer = clause('bearer.hq', t('总部承担', 'Funded by HQ'), 50, 'whole', value =>
     t(say`总部承担 ${value} %`, say`HQ funds ${value} %`),
@@ -435,11 +435,27 @@ const LABELS = {
 
 export const kindOf = (section, rule) => LABELS[section.key](rule)
 
+const DIGITS = '零一二三四五六七八九十'
+
+/* The trade's name for an offer such as "second item half price", or null if it has none. */
+function usualPhrase({ type, value, buy, get, steps }) {
+  if (type !== 'percentage' || steps || !DIGITS[buy + 1] || !DIGITS[get] || !(buy > 0 && get > 0)) return null
+  if (value === 100) return t(`买${DIGITS[buy]}送${DIGITS[get]}`, `Buy ${buy}, get ${get} free`)
+  if (value !== 50 || get !== 1) return null
+  return t(`第${DIGITS[buy + 1]}件半价`, buy === 1 ? 'Second item half price' : `Buy ${buy}, get 1 at half price`)
+}
+
+/* A rule's sentence for those who read it, and do not edit it. */
+export const phraseOf = (section, rule, source) =>
+  (section.key === 'promotions' && usualPhrase(rule)) || plain(section.sentence(rule), source)
+
 const NAME_MAX = 60 // characters
 
 /* The name that the editor gives a rule until the author types another one. */
-export const defaultName = (section, rule, source) =>
-  [...plain(section.sentence(rule), source)].slice(0, NAME_MAX).join('').trim()
+export function defaultName(section, rule, source) {
+  const kind = rule.group === 'coupon' ? t('优惠券：', 'Coupon: ') : ''
+  return [...(kind + phraseOf(section, rule, source))].slice(0, NAME_MAX).join('').trim()
+}
 
 /* What pages call a rule. A file may have rules without a name. An id such as `from-150` is a code, so the rule's kind
  * stands in its place. An id with other letters, such as 周年庆, was written as a name. A coupon keeps its id too,
@@ -463,7 +479,7 @@ export function ruleNames(source) {
     if (id === 'manual_off') return t('整单优惠', 'Order discount')
     if (id === 'rounding') return t('抹零', 'Rounding')
     if (!rule) return id
-    return givenName(rule) ?? labelOf(section, rule) + t('：', ': ') + plain(section.sentence(rule), source)
+    return givenName(rule) ?? labelOf(section, rule) + t('：', ': ') + phraseOf(section, rule, source)
   }
 }
 
@@ -513,9 +529,9 @@ export function describe(section, rule) {
 
 /* Clauses whose path is among `except` are left out. */
 export function inWords(section, rule, source, except = []) {
-  const { sentence, clauses: present, rest } = describe(section, rule)
+  const { clauses: present, rest } = describe(section, rule)
   const said = present.filter(part => !except.includes(part.clause.path)).map(part => part.sentence)
-  return [...[sentence, ...said].map(one => plain(one, source)), ...rest].join(' · ')
+  return [phraseOf(section, rule, source), ...said.map(one => plain(one, source)), ...rest].join(' · ')
 }
 
 export const freeOffTitle = () => t('整单优惠免授权额度', 'Order discount without approval')

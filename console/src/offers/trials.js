@@ -158,7 +158,7 @@ function Quote({ quote, source }) {
 /* Those of a receipt's fields in which the server can find a mistake. */
 const labels = () => ({
   sku: t('商品', 'Article'),
-  category: t('类别', 'Category'),
+  category: t('分类', 'Category'),
   qty: t('数量', 'Quantity'),
   amount: t('小计', 'Subtotal'),
   tier: t('会员等级', 'Tier'),

@@ -108,7 +108,7 @@ function payerFacts(p) {
 function monthFacts({ open_items: items }) {
   if (!items) return []
   const lines = items.map(item => html`<div>${said(item.text)}${t('：', ': ')}${count(item.count)}</div>`)
-  return [[t('未了事项', 'Open items'), lines.length > 0 ? lines : t('无', 'None')]]
+  return [[t('待处理事项', 'Open items'), lines.length > 0 ? lines : t('无', 'None')]]
 }
 
 function changeInWords({ at, store, sets_phone }) {

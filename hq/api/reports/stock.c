@@ -14,7 +14,7 @@ static const struct export_column level_columns[] = {
 	{ "Store", "门店", XLSX_TEXT, false },
 	{ "SKU", "商品编码", XLSX_TEXT, false },
 	{ "Article", "商品名称", XLSX_TEXT, false },
-	{ "Category", "品类", XLSX_TEXT, false },
+	{ "Category", "分类", XLSX_TEXT, false },
 	{ "Level", "库存数量", XLSX_NUMBER, false },
 	{ "Cost", "单件成本", XLSX_MONEY, false },
 	{ "Value", "库存金额", XLSX_MONEY, true },
