@@ -92,6 +92,7 @@ const FetchHint = () => html`<p class="hint">
 
 const fetchBills = done =>
   openForm({
+    isRoutine: true,
     title: () => t('立即获取账单', 'Fetch bills now'),
     effect: () =>
       t('向微信支付和支付宝重新获取所有缺少的账单。', 'Asks WeChat Pay and Alipay again for all missing bills.'),

@@ -144,6 +144,8 @@ async function upload(state, file) {
   const { rows } = await post('/expense-files', { file: await encodeUpload(file) })
   const periods = [...new Set(rows.map(row => row.period))].sort()
   openForm({
+    isRoutine: true,
+    reason: t('导入费用', 'Upload of expenses'), // a file's name may have a phone number
     title: () => t(`导入 ${file.name}`, `Upload ${file.name}`),
     effect: () =>
       t(
@@ -277,7 +279,7 @@ export const Expenses = {
       state.reload()
     })
     return () =>
-      html`<${Page} title=${t('费用与预算', 'Expenses and budgets')} of=${state}>
+      html`<${Page} title=${t('费用与收支', 'Expenses and budgets')} of=${state}>
         ${{
           actions: data =>
             mayEdit(data) &&

@@ -64,6 +64,7 @@ export async function editCodes({ entity, format, saved, linesPath, reload }) {
     maxLength: 30,
   }))
   openForm({
+    isRoutine: true,
     title: () => t(`${entityName(entity)}的科目代码`, `Account codes of ${entityName(entity)}`),
     effect: () =>
       t(

@@ -117,6 +117,7 @@ function renameCategory(source, id, reload) {
     maxLength: 60,
   })
   openForm({
+    isRoutine: true,
     title: () => t('修改分类名称', 'Rename the category'),
     effect: () => t('它的商品、优惠和报表不受影响。', 'Its articles, offers and reports stay with it.'),
     fields: [

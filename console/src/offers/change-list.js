@@ -109,6 +109,7 @@ export async function askToChange({ changes, source, reason: usualReason, done }
   }
   if (preview.change_count === 0) return finish(preview)
   openForm({
+    isRoutine: true,
     title: () => t('提交修改', 'Submit the changes'),
     reason: usualReason,
     effect: whenRulesApply,

@@ -156,6 +156,7 @@ export function editPromise(data, terms, reload) {
     issue: { days: 30 },
   }
   openForm({
+    isRoutine: true,
     title: () => word('trigger', terms.trigger),
     effect: () => kinds()[terms.trigger].effect + whenDone(),
     fields: fieldsOf(terms, rule, Boolean(old)),

@@ -16,6 +16,9 @@ addEventListener('hashchange', () => {
   if (!current.value?.isBusy) current.value = null
 })
 
+/* Grows with each form that was sent, also if it failed: a proposal may have been decided all the same. */
+export const submissions = ref(0)
+
 export const isFormOpen = () => current.value !== null
 
 function initialValue(field) {
@@ -41,24 +44,26 @@ function initialValue(field) {
  *   isShown(values)   it depends on other fields; submit() does not get it while it is hidden
  *
  * details() gives markup to show below the effect. With `isReasonOptional`, the user may leave the reason empty.
+ * A change that `isRoutine` asks for an optional note instead; without one, its reason is `reason` or else its title.
  * submit(values) gets the fields and `reason`; what it throws as an error of the API is shown. A form that `isStep`
  * changes nothing and asks for no reason; its submit() opens the next form. One that `hasNoReason` is for a call that
  * takes none. With test(values) it has a button that tries the values; that returns a function for its result. */
 export function openForm(form) {
-  const { title, effect, details, isReasonOptional, isStep, hasNoReason, fields = [], reason = '', submit } = form
+  const { title, effect, details, isRoutine, isStep, hasNoReason, fields = [], reason = '', submit } = form
+  const isNote = isRoutine || fields.some(field => field.name === 'cause')
   const values = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]))
   current.value = reactive({
     title,
     effect,
     details,
-    isReasonOptional,
-    fields: isStep || hasNoReason ? fields : [...fields, REASON],
+    isReasonOptional: isRoutine || form.isReasonOptional,
+    fields: isStep || hasNoReason ? fields : [...fields, isNote ? NOTE : REASON],
     isStep,
     hasNoReason,
-    submit,
+    submit: values => submit(isRoutine ? { ...values, reason: values.reason || reason || title() } : values),
     test: form.test,
     tested: null,
-    values: { ...values, reason },
+    values: { ...values, reason: isRoutine ? '' : reason },
     error: null,
     isBusy: false,
   })
@@ -81,6 +86,9 @@ const NUMBER = /(?<!\d)((86)?1\d{2}[ -]?\d{4}[ -]?\d{4}|(\d{4}[ -]?){3}\d{4,7})(
 
 const REASON = { name: 'reason', type: 'textarea', isVerbatim: true, label: () => t('原因', 'Reason') }
 
+/* Also beside a field for the cause, where a second "reason" would puzzle the user. */
+const NOTE = { ...REASON, label: () => t('备注', 'Note') }
+
 const shownFields = form => form.fields.filter(field => field.isShown?.(form.values) ?? true)
 
 function cleanValue({ options, isMultiple, isVerbatim, hasLines }, value) {
@@ -101,10 +109,15 @@ async function send(form, isTest) {
       form.tested = await form.test(values)
       return
     }
-    if (values.reason === '' && !form.isReasonOptional) throw mistake('请填写原因。', 'Please give a reason.')
+    const label = form.fields.at(-1)?.label()
+    if (values.reason === '' && !form.isReasonOptional)
+      throw mistake(`请填写${label}。`, `Please give a ${label.toLowerCase()}.`)
     if (NUMBER.test(plain(values.reason ?? '')))
-      throw mistake('请从原因中删去手机号或卡号。', 'Remove the phone or card number from the reason.')
-    await form.submit(values)
+      throw mistake(
+        `请从${label}中删去手机号或卡号。`,
+        `Remove the phone or card number from the ${label.toLowerCase()}.`,
+      )
+    await Promise.resolve(form.submit(values)).finally(() => submissions.value++)
     if (current.value === form) current.value = null
   } catch (error) {
     if (error instanceof Error) throw error // a mistake of ours, not an answer
@@ -232,7 +245,7 @@ const Fields = ({ form, close }) => html`<form
     !form.hasNoReason &&
     html`<p class="hint">
       ${form.isReasonOptional && t('选填。', 'Optional. ')}
-      ${t('原因会永久保存，请勿填写手机号或卡号。', 'The reason is kept permanently. Do not include phone or card numbers.')}
+      ${t('内容会永久保存，请勿填写手机号或卡号。', 'It is kept permanently. Do not include phone or card numbers.')}
     </p>`
   }
   ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error, form.fields)}</p>`}

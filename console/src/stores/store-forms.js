@@ -161,6 +161,7 @@ export function addStore(chain) {
   }
 
   openForm({
+    isRoutine: true,
     title: () => t('添加门店', 'Add store'),
     effect: () => t('您将获得门店主机的入网码。', 'You get the enrolment code for the store’s host.') + whenPermitted(),
     fields: [
@@ -309,6 +310,7 @@ export const STORE_ACTIONS = [
 
 export const changeStore = ({ label, verb, effect, fields, body }, store, chain) =>
   openForm({
+    isRoutine: verb === 'settings',
     title: titled(label, store),
     effect,
     fields: fields?.(store, chain),
@@ -363,6 +365,7 @@ function nextRegion({ regions, proposals }) {
 
 export const addRegion = chain =>
   openForm({
+    isRoutine: true,
     title: () => t('添加区域', 'Add region'),
     effect: () =>
       t(
@@ -375,6 +378,7 @@ export const addRegion = chain =>
 
 export const renameRegion = ({ region, name }, chain) =>
   openForm({
+    isRoutine: true,
     title: () => t('重命名区域', 'Rename region'),
     effect: () => t('所有页面和报表都将使用新名称。', 'All pages and reports use the new name.'),
     fields: [nameField(regionName(region, name))],

@@ -101,6 +101,7 @@ export function addStores(chain) {
   }
 
   openForm({
+    isRoutine: true,
     title: () => t('批量添加门店', 'Add a list of stores'),
     effect: () =>
       t(
