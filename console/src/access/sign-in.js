@@ -16,7 +16,7 @@ import {
 import { mistake } from '../parts/form.js'
 import { notifyError } from '../parts/notify.js'
 import { TotpSetup } from '../parts/totp-setup.js'
-import { go, route } from '../route.js'
+import { go, route, updateRoute } from '../route.js'
 import { isAdmin, leave, signIn, signInAsAdmin, signOut, user } from '../session.js'
 
 const Logo = () => html`<img src=${iconUrl} alt="" width="44" height="44" />`
@@ -88,15 +88,30 @@ const NOT_AT_HQ = [
   'An invitation works only in HQ’s console. Ask your sysadmin for its address.',
 ]
 
+/* The code of an invitation's link. It leaves the address at once, so that no bookmark or later screenshot has it. */
+const linkedCode = ref('')
+watch(
+  () => route.path === '/invitation' && route.query.code,
+  code => {
+    if (!code) return
+    linkedCode.value = code
+    history.replaceState(null, '', '#/invitation')
+    updateRoute()
+  },
+  { immediate: true },
+)
+
 const Invitation = {
   setup() {
-    const form = createForm({ invitation: '', password: '', again: '' }, async () => {
-      const body = { invitation: form.invitation.replace(/\s/g, ''), password: newPassword(form) }
+    const form = createForm({ invitation: linkedCode.value, password: '', again: '' }, async () => {
+      const body = { invitation: form.invitation.replace(/^.*code=|\s/g, ''), password: newPassword(form) }
       const { name } = await post('/invitation', body).catch(error => {
         throw ['unauthorized', 'not_found'].includes(error.code) ? mistake(...NOT_AT_HQ) : error
       })
+      linkedCode.value = ''
       await signIn(name, body.password).finally(() => go('/'))
     })
+    watch(linkedCode, code => code && (form.invitation = code))
     return () => html`<form class="panel" onSubmit=${form.submit}>
       <${Logo} />
       <h1>${t('设置您的密码', 'Choose your password')}</h1>

@@ -72,7 +72,7 @@ const add = (entities, reload) =>
     title: () => t('添加用户', 'Add user'),
     effect: () =>
       t(
-        '您将获得一个邀请码，本人凭它自行设置密码。',
+        '您将获得一个邀请链接，本人打开它自行设置密码。',
         'You get an invitation, with which the user chooses a password.',
       ) + approvalNote(),
     fields: [{ name: 'name', label: () => t('用户名', 'User name'), isRequired: true }, ...roleFields(entities)],
@@ -97,7 +97,7 @@ const ROLE_CHANGE = {
 const ENABLING = {
   verb: 'role',
   label: () => t('重新启用', 'Enable'),
-  effect: () => t('您将获得一个新的邀请码。', 'You get a new invitation for this user.') + approvalNote(),
+  effect: () => t('您将获得一个新的邀请链接。', 'You get a new invitation for this user.') + approvalNote(),
   fields: roleFields,
 }
 const RESET = {
@@ -105,7 +105,7 @@ const RESET = {
   label: () => t('重置登录', 'Reset sign-in'),
   effect: () =>
     t(
-      '该用户的密码、动态码和令牌将失效，您将获得一个新的邀请码。',
+      '该用户的密码、动态码和令牌将失效，您将获得一个新的邀请链接。',
       'The user’s password, two-step verification and token end, and you get a new invitation.',
     ) + approvalNote(),
 }

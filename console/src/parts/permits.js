@@ -16,22 +16,33 @@ import { showStoreTokens } from './store-tokens.js'
 const DECIDED_MAX = 500 // a permit lasts a day, so it is among the latest decisions
 
 function showInvitation({ name, invitation, invitation_ends: ends }) {
-  const address = location.origin + '/#/invitation'
+  const domain = user.value.console_domain // the administrator then works at a local address
+  const isLocal = !domain && /^(localhost$|127\.|\[::1])/.test(location.hostname)
+  // A browser sends what follows the `#` to no server.
+  const link = `${domain ? 'https://' + domain : location.origin}/#/invitation?code=${invitation}`
+  const elsewhere = () =>
+    t(
+      '此链接只能在本机打开。在其他设备上，请打开管理后台，点“我有邀请码”，再粘贴此链接。',
+      'This link works only on this machine. On another one, open the console, click “I have an invitation”, and ' +
+        'paste the link there.',
+    )
   showResult({
-    title: () => t(`${name} 的邀请码`, `Invitation for ${name}`),
+    title: () => t(`${name} 的邀请链接`, `Invitation for ${name}`),
     content: () => html`<p class="note warning">
         ${t(
-          '邀请码只显示这一次。拿到它的人就能以该用户的身份登录，请只交给本人。',
+          '邀请链接只显示这一次。拿到它的人就能以该用户的身份登录，请只交给本人。',
           'The invitation is shown only now. Whoever has it can become this user, so give it to them alone.',
         )}
       </p>
-      <${Secret} text=${invitation} />
       <p>
         ${t(
-          `请本人在 ${moment(ends)} 之前打开 ${address}，输入邀请码并设置密码。`,
-          `The user opens ${address} before ${moment(ends)}, enters the invitation, and chooses a password.`,
+          `请本人在 ${moment(ends)} 之前打开链接或扫码，并设置密码。`,
+          `The user opens the link or scans the code before ${moment(ends)}, and chooses a password.`,
         )}
-      </p>`,
+      </p>
+      <${Secret} text=${link} />
+      <${QrCode} text=${link} />
+      ${isLocal && html`<p class="hint">${elsewhere()}</p>`}`,
   })
 }
 
@@ -210,7 +221,7 @@ function effectOfFinishing(p) {
   if (p.action === 'export_cards') return t('。文件只能下载一次。', '. You can download the file once.')
   if (p.subject.kind === 'refund_decision') return t('。提交后立即生效。', '. It takes effect now.')
   return t(
-    '。提交后立即生效；邀请码或入网码只显示一次。',
+    '。提交后立即生效；邀请链接或入网码只显示一次。',
     '. It takes effect now. An invitation or code is shown only once.',
   )
 }
