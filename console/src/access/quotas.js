@@ -15,15 +15,25 @@ import { StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 
+/* Those that a chain usually sets, each with its purpose. The others are folded, unless they are used up. */
+const USUAL = {
+  issued: () => t('发现虚假充值', 'shows invented top-ups'),
+  paid_out: () => t('发现异常的退卡退款', 'shows unusual payouts'),
+  cash_refunds: () => t('发现异常的现金退款', 'shows unusual cash refunds'),
+  queued: () =>
+    t('断网时先收单，联网后再扣款；0 为关闭', 'lets an offline store sell now, and charge the card later; 0 is off'),
+  coupons: () => t('防止客服滥发优惠券', 'keeps support from giving too many'),
+}
+
 const period = row => word('quota_period', row.period)
 
 function fieldsOf(row) {
-  const only = () =>
+  const subject =
     row.scope === 'store'
-      ? t('指定门店编号（选填）', 'Store code (optional)')
-      : t('指定用户名（选填）', 'User name (optional)')
+      ? { name: 'subject', label: () => t('只改这家门店（选填）', 'Only this store (optional)'), isStore: true }
+      : { name: 'subject', label: () => t('指定用户名（选填）', 'User name (optional)') }
   return [
-    ...(row[row.scope] ? [] : [{ name: 'subject', label: only }]),
+    ...(row[row.scope] ? [] : [subject]),
     {
       name: 'how',
       label: () => t('改为', 'Change to'),
@@ -34,7 +44,7 @@ function fieldsOf(row) {
       ],
     },
     { name: 'amount', label: () => (row.unit === 'fen' ? t('限额（元）', 'Limit (yuan)') : t('限额', 'Limit')) },
-    { name: 'until', label: () => t('截止日期（选填，如 2027-01-31）', 'End date (optional, such as 2027-01-31)') },
+    { name: 'until', label: () => t('截止日期（选填）', 'End date (optional)'), type: 'date' },
   ]
 }
 
@@ -53,8 +63,6 @@ const change = (row, reload) =>
       const name = row[row.scope] || subject
       if (how !== 'amount' && amount) throw mistake('请清空限额一栏。', 'Leave the limit empty for this choice.')
       if (how === 'default' && until) throw mistake('请清空截止日期。', 'Leave the end date empty for the default.')
-      if (until && !/^\d{4}-\d\d-\d\d$/.test(until))
-        throw mistake('日期请写成 2027-01-31。', 'Write the day as 2027-01-31.')
       const answer = await post('/quotas', {
         quota: row.quota,
         ...(name ? { [row.scope]: name } : { scope: row.scope }),
@@ -68,22 +76,27 @@ const change = (row, reload) =>
     },
   })
 
+const isUsedUp = row => row.limit !== null && row.used > 0 && row.used >= row.limit
+
 const Use = ({ of: row }) => {
   const amount = inUnit(row.used, row.unit)
-  const isUsedUp = row.limit !== null && row.used > 0 && row.used >= row.limit
   const who = row.scope === 'store' && row.used_by ? storeName(row.used_by) : row.used_by
   return html`<span>
-    ${isUsedUp ? html`<${State} of="late" as=${amount} />` : amount}
+    ${isUsedUp(row) ? html`<${State} of="late" as=${amount} />` : amount}
     ${who && html`<small>${who}</small>`}
   </span>`
 }
+
+const subjectOf = row => [quotaSubject(row), USUAL[row.quota]?.()].filter(Boolean).join(' · ')
+
+const isUsual = row => row.quota in USUAL || isUsedUp(row)
 
 const columns = () => [
   {
     title: t('项目', 'Quota'),
     kind: 'text',
     value: row => word('quota', row.quota),
-    show: row => html`<span>${word('quota', row.quota)}<small>${quotaSubject(row)}</small></span>`,
+    show: row => html`<span>${word('quota', row.quota)}<small>${subjectOf(row)}</small></span>`,
   },
   {
     title: t('限额', 'Limit'),
@@ -124,7 +137,8 @@ const List = {
             <p class="hint">${hint()}</p>
             <${DataTable}
               id=${row => [row.quota, row.scope, row[row.scope]].join(' ')}
-              rows=${items}
+              rows=${[...items.filter(isUsual), ...items.filter(row => !isUsual(row))]}
+              firstRows=${items.filter(isUsual).length}
               columns=${columns()}
               open=${may('propose') ? row => change(row, state.reload) : null}
             />
