@@ -14,7 +14,7 @@ import { ProposalFacts } from '../parts/proposal-facts.js'
 import { go } from '../route.js'
 import { PROMISED, campaignName } from './campaign-words.js'
 import { Conditions, conditionFields, draftOf, readDraft, useCount } from './conditions.js'
-import { readExample, section } from '../parts/crm.js'
+import { ProvidersLink, readExample, section } from '../parts/crm.js'
 import { addTemplate, exampleFor } from './templates.js'
 import { templateName } from './words.js'
 
@@ -140,6 +140,7 @@ export async function preview(path, body, couponName, done) {
   const facts = { ...(await post(path, { ...body, dry_run: true })), rule_name: couponName }
   const name = campaignName(facts.campaign)
   openForm({
+    isRoutine: true,
     title: () => t(`运行营销活动“${name}”`, `Run campaign “${name}”`),
     effect: () => whenDone(),
     details: () => html`<${ProposalFacts} of=${facts} />`,
@@ -180,6 +181,11 @@ const MissingTemplate = ({ id, reload }) => html`<p class="note warning">
   </button>
 </p>`
 
+const NoChannel = () => html`<p class="note warning">
+  ${t('所选渠道尚未开通，消息发不出去。请先开通：', 'The chosen channels are not set up, so no message will be sent. See ')}
+  <${ProvidersLink} />
+</p>`
+
 /* Lists and approvers tell campaigns apart by their names. */
 export async function checkUnused({ id, name }) {
   if ((await get('/campaigns')).items.some(({ campaign }) => campaign.id !== id && campaignName(campaign) === name))
@@ -196,6 +202,10 @@ const Form = {
     const action = useAction()
     const grid = fields => html`<div class="field-grid"><${FieldList} form=${{ fields, values }} /></div>`
 
+    const isTemplateMissing = () => values.template !== '' && !props.data.templates.has(values.template)
+    const hasNoChannel = () =>
+      values.template !== '' && values.channels.length > 0 && values.channels.every(one => props.data.off.includes(one))
+
     watch(
       () => values.reward,
       reward => (values.template = exampleFor(values.template, reward)),
@@ -204,6 +214,7 @@ const Form = {
     async function submit() {
       const fields = [...WHEN, ...whatFields(props.data, values), ...conditionFields('campaign.segment')]
       const campaign = termsOf(id, values, readDraft(draft))
+      if (isTemplateMissing()) throw mistake('请先点“按示例添加”。', 'First click “Add it from the example”.')
       await checkUnused(campaign)
       return preview('/campaigns', { campaign }, props.data.coupons.get(values.coupon), () => go('/campaigns')).catch(
         error => Promise.reject({ ...error, fields }),
@@ -218,9 +229,8 @@ const Form = {
         [],
         [
           grid(whatFields(props.data, values)),
-          values.template !== '' &&
-            !props.data.templates.has(values.template) &&
-            html`<${MissingTemplate} id=${values.template} reload=${props.reload} />`,
+          isTemplateMissing() && html`<${MissingTemplate} id=${values.template} reload=${props.reload} />`,
+          hasNoChannel() && html`<${NoChannel} />`,
         ],
       ),
       html`<${ActionError} of=${action} />`,
@@ -257,8 +267,8 @@ export const CampaignEditor = {
     }
     const state = load(
       async options => {
-        const lists = ['/crm/templates', '/coupons', '/crm/segments'].map(path => get(path, options))
-        const [terms, templates, coupons, segments] = await withNames(
+        const lists = ['/crm/templates', '/coupons', '/crm/segments', '/crm/channels'].map(path => get(path, options))
+        const [terms, templates, coupons, segments, channels] = await withNames(
           Promise.all([readTerms(options), ...lists]),
           options,
         )
@@ -267,6 +277,7 @@ export const CampaignEditor = {
           templates: new Map(templates.items.map(item => [item.id, item])),
           coupons: new Map(coupons.items.filter(item => item.in_force).map(item => [item.rule, item.rule_name])),
           segments: segments.items,
+          off: channels.items.filter(item => item.state === 'off').map(item => item.channel),
         }
       },
       { isCostly: true },

@@ -9,11 +9,15 @@ import { newId } from '../parts/new-id.js'
 import { notify, notifyError } from '../parts/notify.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
-import { MINOR, change, column, mayPlan, openCrmForm, readExample, section, splitList } from '../parts/crm.js'
+import { MINOR, change, column, mayPlan, openCrmForm, readExample, section } from '../parts/crm.js'
 import { chooseGroup, namesWithoutCode, realCode, exceptionHint } from './template-codes.js'
 import { listInWords, templateName, templateTexts } from './words.js'
 
-const PARAMETER_LENGTH = 20
+/* The most characters that a parameter takes, from which the server computes the length of an SMS. A longer name is
+ * cut, which only an SMS needs. A template keeps its own lengths. */
+const USUAL_LENGTHS = { store: 35, package: 35 }
+const SMS_LENGTHS = { name: 6, month_day: 6, bonus: 9, points: 9, amount: 12 }
+const OTHER_LENGTH = 20
 
 /* The examples of the same occasion, by the reward that their texts mention. */
 const VARIANTS = [
@@ -33,7 +37,7 @@ const pairsInText = (object, separator) =>
 
 const readPairs = items => Object.fromEntries(items.map(item => item.split(/=(.*)/, 2).map(part => part.trim())))
 
-function fieldsOf({ id, name: itsName, class: kind, parameters, sms, mail, wechat }) {
+function fieldsOf({ id, name: itsName, class: kind, sms, mail, wechat }) {
   const part = (name, label, value, more) => ({
     name,
     param: name.replace('_', '.'),
@@ -62,14 +66,21 @@ function fieldsOf({ id, name: itsName, class: kind, parameters, sms, mail, wecha
       isMultiple: true,
       isRequired: true,
     },
-    part('sms_template', () => t('短信服务商的模板编号', 'The SMS provider’s template code'), realCode(sms?.template)),
+    part('sms_template', () => t('短信服务商的模板编号', 'The SMS provider’s template code'), realCode(sms?.template), {
+      hint: () =>
+        t(
+          '把下面的内容交给短信服务商审核，通过后会得到编号。',
+          'Your SMS provider gives it when it has approved the text below.',
+        ),
+    }),
     part('sms_text', () => t('短信内容', 'Text of the SMS'), sms?.text, {
       type: 'textarea',
       maxLength: 500,
       hint: () =>
         t(
-          '须与服务商审核通过的内容一致。参数写作 {name}，不能是链接。营销短信须以“拒收请回复R”结尾。',
-          'Copy what the provider has approved. Write a parameter as {name}. Marketing ends with 拒收请回复R.',
+          '须与服务商审核通过的内容一致。{name} 会换成会员的姓名，{bonus} 换成赠送金。营销短信须以“拒收请回复R”结尾。',
+          'Copy what the provider has approved. {name} becomes the member’s name, and {bonus} the bonus. ' +
+            'Marketing ends with 拒收请回复R.',
         ),
     }),
     part('mail_subject', () => t('邮件主题', 'Subject of the email'), mail?.subject),
@@ -84,24 +95,18 @@ function fieldsOf({ id, name: itsName, class: kind, parameters, sms, mail, wecha
       param: 'wechat', // it matches each error below `wechat`, so this field comes after WeChat's others
       hint: () => t('微信不允许发送营销消息。', 'WeChat forbids marketing.'),
     }),
-    {
-      name: 'parameters',
-      label: () => t('各参数的最多字数', 'Most characters of each parameter'),
-      hint: () => t('如 name=6, bonus=6。未列出的参数为 20。', 'Such as name=6, bonus=6. Any other parameter has 20.'),
-      value: pairsInText(parameters, ', '),
-    },
   ]
 }
 
-function templateOf(id, values) {
+function templateOf(id, values, ownLengths) {
   const texts = [values.sms_text, values.mail_subject, values.mail_text, values.wechat_data].join(' ')
-  const lengths = readPairs(splitList(values.parameters))
+  const lengths = { ...USUAL_LENGTHS, ...(values.sms_text && SMS_LENGTHS), ...ownLengths }
   const names = [...texts.matchAll(/{(\w+)}/g)].map(([, name]) => name)
   return {
     id,
     name: values.name,
     class: values.class,
-    parameters: Object.fromEntries(names.map(name => [name, Number(lengths[name] ?? PARAMETER_LENGTH)])),
+    parameters: Object.fromEntries(names.map(name => [name, lengths[name] ?? OTHER_LENGTH])),
     sms: values.sms_text && { template: values.sms_template, text: values.sms_text },
     mail: values.mail_text && { subject: values.mail_subject, text: values.mail_text },
     wechat: values.wechat_data && {
@@ -122,7 +127,7 @@ export async function addTemplate(example, reload) {
     title: () => t('添加模板', 'Add a template'),
     effect: () => t('模板添加后不能删除，类别也不能修改。', 'A template cannot be removed, and keeps its class.'),
     fields: fieldsOf(model),
-    submit: values => change('/crm/templates', templateOf(id, values), reload),
+    submit: values => change('/crm/templates', templateOf(id, values, model.parameters), reload),
   })
 }
 
@@ -136,7 +141,10 @@ const changeTemplate = (template, reload) =>
       ),
     details: () => exceptionHint([template]),
     fields: fieldsOf(template).filter(field => field.name !== 'class'),
-    submit: values => change('/crm/templates', templateOf(template.id, { ...values, class: template.class }), reload),
+    submit(values) {
+      const changed = templateOf(template.id, { ...values, class: template.class }, template.parameters)
+      return change('/crm/templates', changed, reload)
+    },
   })
 
 const chooseExample = reload =>
