@@ -37,16 +37,30 @@ const text = (title, value, more) => ({ title, kind: 'text', value, ...more })
 
 function columns() {
   const receipt = text(t('小票', 'Receipt'), item => (hasReceipt(item) ? item.txn : ''), { minor: true })
+  const time = text(t('时间', 'Time'), item => (item.at ? local(item.at) : ''))
+  const store = text(t('门店', 'Store'), item => storeName(item.store))
   return [
-    text(t('时间', 'Time'), item => (item.at ? local(item.at) : '')),
+    {
+      ...time,
+      show: item => [time.value(item), html`<small>${store.value(item)}</small>`],
+      saved: [time, store],
+    },
     text(t('类型', 'Type'), activityName, {
       show: item => html`<span class=${['tag', item.kind === 'top_up' && 'warm']}>${activityName(item)}</span>`,
     }),
-    text(t('内容', 'What'), contents, { minor: true }),
-    text(t('门店', 'Store'), item => storeName(item.store), { minor: true }),
+    text(t('内容', 'What'), contents, {
+      minor: true,
+      show: item => html`<span class="wraps">${contents(item)}</span>`,
+    }),
+    { title: t('订单金额', 'Amount'), kind: 'money', value: item => (item.order_no && item.amount) || null },
     { title: t('积分', 'Points'), kind: 'count', minor: true, value: item => booked(item, 'points') },
     { title: t('余额变动', 'Change'), kind: 'money', value: item => booked(item, 'principal', 'bonus'), show: change },
-    { title: t('余额', 'Balance'), kind: 'money', value: ({ balance }) => balance.principal + balance.bonus },
+    {
+      title: t('余额', 'Balance'),
+      kind: 'money',
+      minor: true,
+      value: ({ balance }) => balance.principal + balance.bonus,
+    },
     {
       ...receipt,
       show: item => html`<span class="receipt-number">${receipt.value(item)}</span>`,
@@ -54,7 +68,6 @@ function columns() {
         receipt,
         text(t('订单号', 'Order no.'), item => item.order_no ?? ''),
         text(t('收银员', 'Cashier'), item => nameIn(item, 'operator')),
-        { title: t('订单金额', 'Order amount'), kind: 'money', value: item => (item.order_no ? item.amount : null) },
       ],
     },
   ]
