@@ -13,7 +13,7 @@ import { finish, mayFinish } from './permits.js'
 import { ProposalFacts } from './proposal-facts.js'
 import { describeQuotaChange } from './quota-words.js'
 import { failureInWords } from './reasons.js'
-import { roleInWords } from './roles.js'
+import { roleInWords, staffRightsInWords } from './roles.js'
 
 /* The ways to end an exception, and what each does. */
 export const WAYS_OUT = {
@@ -119,7 +119,7 @@ const HOST_ACTIONS = {
 
 function userChange(p, name) {
   const role = roleInWords(p)
-  const invitation = t('。申请人将获得此人的邀请码', '. The proposer gets their invitation')
+  const invitation = t('。申请人将获得此人的邀请链接', '. The proposer gets their invitation')
   if (p.action === 'add') return t(`添加用户 ${name}：${role}`, `Add user ${name}: ${role}`) + invitation
   if (p.action === 'reset')
     return t(`重置 ${name} 的登录：${role}`, `Reset the sign-in of ${name}: ${role}`) + invitation
@@ -245,7 +245,14 @@ const KINDS = {
       `为${storeName(p.store)}的 ${p.name}（工号 ${p.staff}）生成店长码`,
       `Issue a manager’s code for ${p.name} (number ${p.staff}) of ${storeName(p.store)}`,
     ),
-    '/stores?store=' + p.store,
+    '/staff?store=' + p.store,
+  ],
+  employee: p => [
+    t(
+      `${storeName(p.store)}添加员工 ${p.name}（工号 ${p.staff}）：${staffRightsInWords(p.rights)}`,
+      `Add the employee ${p.name} (number ${p.staff}) to ${storeName(p.store)}: ${staffRightsInWords(p.rights)}`,
+    ) + aside([p.former_name && t(`此工号原属已停用的 ${p.former_name}`, `${p.former_name} had it, and was disabled`)]),
+    '/staff?store=' + p.store,
   ],
   relay: (p, id) => [
     p.action === 'replace_relay'
@@ -377,13 +384,28 @@ const VERBS = {
 
 const byAndReason = p => [userName(p.by), p.reason].filter(Boolean).join(t('：', ': '))
 
+/* What an approver should check, because the proposal admits a machine or a person that can issue value. */
+function advice({ state, subject: { kind }, by }) {
+  if (state !== 'waiting') return null
+  if (kind === 'employee')
+    return t('批准前请核实确有此人，且需要这些权限。', 'Verify that this person exists, and needs these rights.')
+  return (
+    ['host', 'relay', 'staff'].includes(kind) &&
+    t(
+      `批准前请核实申请属实。批准后，${by} 须在一天内完成操作。`,
+      `Verify this request before you approve it. ${by} then has a day to finish it.`,
+    )
+  )
+}
+
 /* `verb` is a key of VERBS. */
 export const decide = (p, verb, reload) =>
   openForm({
     title: VERBS[verb],
     effect: () =>
       `${describe(p)[0]}${t(`（申请 ${p.id}，${byAndReason(p)}）`, ` (proposal ${p.id} of ${byAndReason(p)})`)}`,
-    details: () => verb === 'approve' && html`<${ProposalFacts} of=${p} />`,
+    details: () =>
+      verb === 'approve' && [html`<${ProposalFacts} of=${p} />`, advice(p) && html`<p class="note">${advice(p)}</p>`],
     isReasonOptional: verb === 'approve',
     async submit({ reason }) {
       const decided = await send(p, verb === 'approve' ? verb : 'reject', reason || undefined).finally(reload)
@@ -393,20 +415,11 @@ export const decide = (p, verb, reload) =>
     },
   })
 
-function allowedVerbs(p) {
+export function allowedVerbs(p) {
   if (p.state !== 'waiting') return []
   if (mayApprove(p.by)) return isAboutMe(p) ? ['reject'] : ['approve', 'reject']
   return p.by === user.value.name && (may('propose') || isAdmin()) ? ['withdraw'] : []
 }
-
-/* What an approver should check, because the proposal admits a machine or a manager that can issue value. */
-const advice = p =>
-  p.state === 'waiting' &&
-  ['host', 'relay', 'staff'].includes(p.subject.kind) &&
-  t(
-    `批准前请核实申请属实。批准后，${p.by} 须在一天内完成操作。`,
-    `Verify this request before you approve it. ${p.by} then has a day to finish it.`,
-  )
 
 /* `reload` reads the screen anew. With `isLinked` it leads to its subject. */
 export const Proposal = ({ of: p, reload, isLinked }) => {

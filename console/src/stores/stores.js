@@ -1,22 +1,25 @@
-// The screen of the stores' status: which store is behind, since when, and what to do about it.
+// The Stores screen: which store is behind, since when, and what to do about it. settings.js adds what changes a store.
 import { ElDrawer, html, ref } from '../libraries.js'
 import { said, t, word } from '../language.js'
 import { getAll } from '../api.js'
 import { atLeast, count, day, lasting, moment, money } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
 import { DataTable } from '../parts/data-table.js'
-import { State, Store } from '../parts/marks.js'
+import { Change, State, Store } from '../parts/marks.js'
 import { entityName, regionName } from '../parts/names.js'
 import { Page, relayOutage } from '../parts/page.js'
+import { Proposals } from '../parts/proposal.js'
 import { MoreStores, StoreSearch, loadStores, useChosenStore } from '../parts/store-pages.js'
 import { go, route } from '../route.js'
-import { may } from '../session.js'
-import { Staff } from './staff.js'
+import { may, user } from '../session.js'
+import { AddStores, Regions, StoreSettings, maySetUp, withSettings } from './settings.js'
+
+const RANKED_MAX = 10 // stores on Today, until the user asks for all
 
 const NO_STORES = () =>
   t(
-    '暂无门店。运营人员可在“设置 › 门店与区域”中添加。',
-    'No stores yet. Operations can add one under Settings › Stores and regions.',
+    '暂无门店。请在“门店”中先添加区域，再添加门店。',
+    'No stores yet. Under Stores, add a region first, and then its stores.',
   )
 
 /* The problems that a host reports about itself, each with what to do about it. */
@@ -163,7 +166,7 @@ const stateColumn = now => ({
     />`,
 })
 
-export const stateWord = store => word('store_state', store.state)
+const stateWord = store => word('store_state', store.state)
 
 const PATH = '/stores?with=today'
 
@@ -175,15 +178,51 @@ async function readAllToday() {
 
 const totalOfAll = (amount, isLowerBound) => (isLowerBound ? atLeast : money)(amount)
 
-export function StoresToday({ today: { stores, next, sales, top_ups: topUps, refunds, coverage, hq } }) {
-  const all = ({ amount }) => ({ totalOfAll: totalOfAll(amount, coverage.behind.some(isOffline)) })
+const noBound = { isLowerBound: null }
+
+/* Only a file has the totals, because the page has them above the table. */
+const totalledInFile = (column, ...others) => ({ ...column, total: false, saved: [column, ...others] })
+
+/* Only a file has the stores' codes, and the state of those that are online. */
+const rankedName = () => ({
+  ...nameColumn(),
+  show: store => [
+    html`<span class="store"><span class="name">${said(store.name)}</span></span>`,
+    store.state !== 'online' && html`<small>${stateColumn().show(store)}</small>`,
+  ],
+  saved: [...nameColumn().saved, stateColumn()],
+})
+
+function rankedColumns(isRelay, versus) {
+  const [sales, topUps] = [figure(t('销售额', 'Sales'), 'sales'), figure(t('充值', 'Top-ups'), 'top_ups')]
+  const refunds = figure(isRelay ? refundedAtTills() : t('退款', 'Refunds'), 'refunds', { minor: true })
+  if (isRelay) return [sales, topUps, refunds].map(column => totalledInFile(column))
+  const change = {
+    title: versus,
+    kind: 'count',
+    value: ({ today }) => (today.sales_last_week > 0 ? today.sales / today.sales_last_week : -1),
+    show: store =>
+      isPartial(store) ? '—' : html`<${Change} now=${store.today.sales} before=${store.today.sales_last_week} />`,
+    saved: [figure(t('上周同期', 'Same time last week'), 'sales_last_week', noBound)],
+  }
+  const members = {
+    title: t('新会员', 'New members'),
+    kind: 'count',
+    minor: true,
+    value: store => (isPartial(store) ? null : store.today.new_members),
+  }
+  return [totalledInFile(sales), change, totalledInFile({ ...topUps, minor: true }, refunds), members]
+}
+
+/* Today's stores, the largest sales first. `versus` is the heading of the comparison with last week. */
+export function StoresToday({ today: { stores, next, coverage, hq }, versus }) {
   const [shown, inChain] = [count(stores.length), count(coverage.stores)]
   return html`${
     next &&
     html`<p class="hint">
       ${t(
-        `这里列出 ${inChain} 家门店中的前 ${shown} 家，合计和导出包含全部门店。`,
-        `These are the first ${shown} of ${inChain} stores. The totals and the export include all.`,
+        `这里列出 ${inChain} 家门店中编号靠前的 ${shown} 家，导出包含全部门店。`,
+        `These are the first ${shown} of ${inChain} stores by their codes. The export includes all.`,
       )}${' '}
       <a href="#/stores">${t('查找门店', 'Find a store')}</a>
     </p>`
@@ -192,33 +231,28 @@ export function StoresToday({ today: { stores, next, sales, top_ups: topUps, ref
     isPartial=${!!next}
     readAll=${readAllToday}
     id=${store => store.store}
-    rows=${stores}
+    rows=${[...stores].sort((a, b) => b.today.sales - a.today.sales)}
+    firstRows=${RANKED_MAX}
     open=${open}
     file="today"
     empty=${NO_STORES()}
-    columns=${[
-      nameColumn(),
-      stateColumn(),
-      figure(t('销售额', 'Sales'), 'sales', all(sales)),
-      stores.some(store => store.today.sales_last_week !== null) && {
-        title: t('上周同期', 'Same time last week'),
-        kind: 'money',
-        minor: true,
-        total: true,
-        totalOfAll: next && money(sales.last_week),
-        value: store => store.today.sales_last_week,
-      },
-      figure(t('充值', 'Top-ups'), 'top_ups', all(topUps)),
-      figure(hq ? refundedAtTills() : t('退款', 'Refunds'), 'refunds', { minor: true, ...all(refunds) }),
-    ].filter(Boolean)}
+    columns=${[rankedName(), ...rankedColumns(Boolean(hq), versus)]}
   />`
 }
 
 const reported = n => (n === null ? unknown() : count(n))
 const refused = store => (store.refused_for_value === null ? null : store.refused_for_value + store.refused_for_pin)
 
+/* A file also has what the page shows in a store's details. */
+function regionColumn() {
+  const text = (title, value) => ({ title, kind: 'text', minor: true, value })
+  const region = text(t('区域', 'Region'), store => regionName(store.region, store.region_name))
+  const entity = text(t('法人主体', 'Legal entity'), store => entityName(store.entity))
+  return { ...region, saved: [region, entity, text(t('电话', 'Phone'), store => store.phone)] }
+}
+
 function refusedColumn() {
-  const sales = { title: t('7 天拒绝消费', 'Refused, 7 days'), kind: 'count', value: refused }
+  const sales = { title: t('近 7 天支付失败', 'Refused, 7 days'), kind: 'count', value: refused }
   const minutes = store => t(`离线 ${count(store.offline_min)} 分钟`, `${count(store.offline_min)} min offline`)
   return {
     ...sales,
@@ -234,9 +268,9 @@ function refusedColumn() {
 const Availability = ({ store }) => html`<section class="availability">
   <h3>${t('近 7 天', 'Last 7 days')}</h3>
   <dl class="facts">
-    <dt>${t('拒绝消费：余额调取不到', 'Sales refused: value out of reach')}</dt>
+    <dt>${t('支付失败：余额调取不到', 'Sales refused: value out of reach')}</dt>
     <dd>${reported(store.refused_for_value)}</dd>
-    <dt>${t('拒绝消费：密码无法验证', 'Sales refused: PIN out of reach')}</dt>
+    <dt>${t('支付失败：密码无法验证', 'Sales refused: PIN out of reach')}</dt>
     <dd>${reported(store.refused_for_pin)}</dd>
     <dt>${t('离线（分钟）', 'Minutes offline')}</dt>
     <dd>${reported(store.offline_min)}</dd>
@@ -249,7 +283,7 @@ const Availability = ({ store }) => html`<section class="availability">
   }
 </section>`
 
-const Health = ({ store, now }) => html`<div class="details">
+const Details = ({ store, now, chain }) => html`<div class="details">
   <p>
     <${State} of=${store.state} as=${stateWord(store)} />
     ${
@@ -295,8 +329,8 @@ const Health = ({ store, now }) => html`<div class="details">
     <dd>${store.liability === null ? unknown() : money(store.liability)}</dd>
   </dl>
   <${Availability} store=${store} />
-  ${may('approve') && html`<a href=${'#/store-settings?store=' + store.store}>${t('门店设置', 'Store settings')}</a>`}
-  ${store.days_late !== null && html`<${Staff} key=${store.store} store=${store} />`}
+  ${!user.value.is_relay && html`<a href=${'#/staff?store=' + store.store}>${t('该店的员工', 'This store’s staff')}</a>`}
+  ${maySetUp() && html`<${StoreSettings} store=${store} chain=${chain} />`}
   ${
     store.days_late === null &&
     html`<p class="hint">
@@ -312,7 +346,9 @@ export const Stores = {
   setup() {
     const care = ref(false)
     const search = ref('')
-    const stores = loadStores(PATH, () => ({ search: search.value, attention: care.value, region: route.query.region }))
+    const filters = () => ({ search: search.value, attention: care.value, region: route.query.region })
+    const stores = loadStores(PATH, filters, maySetUp() ? withSettings : undefined)
+    const chain = () => ({ ...stores.data, isLarge: stores.isLarge, reload: stores.reload })
     const chosenStore = useChosenStore(stores, PATH, () => route.query.store)
 
     const matches = store =>
@@ -327,6 +363,7 @@ export const Stores = {
             ${route.query.region && html`<a href="#/stores">${t('查看所有区域', 'Show all regions')}</a>`}
             <${StoreSearch} search=${search} />
             <${CareFilter} care=${care} />
+            ${may('approve') && html`<${AddStores} chain=${chain} />`}
           `,
           default: ({
             items,
@@ -341,6 +378,7 @@ export const Stores = {
             const isEmpty = items.length === 0 && !stores.isLarge
             return html`
               <${RelayOutages} relays=${stores.isLarge ? relays : offlineRelays(items)} now=${now} />
+              ${maySetUp() && html`<${Proposals} items=${stores.data.proposals} reload=${stores.reload} />`}
               <section class="card">
                 <${DataTable}
                   id=${store => store.store}
@@ -352,12 +390,7 @@ export const Stores = {
                   empty=${isEmpty ? NO_STORES() : t('没有符合条件的门店。', 'No store matches.')}
                   columns=${[
                     nameColumn(now),
-                    {
-                      title: t('区域', 'Region'),
-                      kind: 'text',
-                      minor: true,
-                      value: store => regionName(store.region, store.region_name),
-                    },
+                    regionColumn(),
                     stateColumn(now),
                     {
                       title: t('未入账', 'Not booked'),
@@ -389,13 +422,14 @@ export const Stores = {
                 />
                 <${MoreStores} of=${stores} />
               </section>
+              ${maySetUp() && html`<${Regions} chain=${chain} />`}
               <${ElDrawer}
                 modelValue=${!!chosen}
                 size="min(460px, 100%)"
                 title=${chosen && [...new Set([chosen.store, said(chosen.name)])].join(' ')}
-                onClose=${() => showStores({})}
+                onClose=${() => route.path === '/stores' && showStores({})}
               >
-                ${{ default: () => chosen && html`<${Health} store=${chosen} now=${now} />` }}
+                ${{ default: () => chosen && html`<${Details} store=${chosen} now=${now} chain=${chain()} />` }}
               <//>
             `
           },
