@@ -1,4 +1,4 @@
-// The catalog of a draft as a table whose cells the user edits, with the counter's other settings.
+// The catalog of a draft as a table whose cells the user edits.
 import { ElButton, computed, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { count } from '../format.js'
@@ -19,7 +19,6 @@ import {
 } from './catalog-file.js'
 import { saveCatalog } from './catalog-sheet.js'
 import { categoryCells } from './rows.js'
-import { Settings } from '../offers/counter-settings.js'
 import { addRule, removeRule } from '../offers/draft.js'
 import { Remove } from '../offers/fields.js'
 import { isObject, rulesOf, sections } from '../offers/sentences.js'
@@ -218,7 +217,6 @@ export const Catalog = {
               'general row of its SKU.',
           )}
         </p>
-        <${Settings} file=${file} />
       </div>`
     }
   },

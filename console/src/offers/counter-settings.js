@@ -1,87 +1,147 @@
-// The fields for the keys of a rule file's `counter` besides its catalog.
-import { html, ref } from '../libraries.js'
+// The screen of the counter's settings: the keys of a rule file's `counter` besides its catalog.
+import { ElButton, computed, html, reactive, ref, watch } from '../libraries.js'
 import { t } from '../language.js'
-import { Sentence, field } from './fields.js'
+import { load } from '../api.js'
+import { submitLabel } from '../goods/article-form.js'
+import { Amount, Text, showMistake } from '../goods/fields.js'
+import { YUAN_MISTAKE, readText, readYuan } from '../goods/rows.js'
+import { askBeforeLeaving } from '../parts/leaving.js'
+import { Page } from '../parts/page.js'
+import { errorInWords } from '../parts/reasons.js'
+import { may } from '../session.js'
+import { askToChange } from './change-list.js'
+import { NO_RULES } from './draft.js'
+import { scaled } from './fields.js'
+import { Pending } from './list.js'
 import { cashUnits, freeOffTitle, isObject } from './sentences.js'
+import { sourceReader } from './source.js'
+import { readRules } from './versions.js'
 
-const objectOf = value => (isObject(value) ? value : {})
+const settingsOf = ({ file }) => (isObject(file.counter) ? file.counter : {})
 
-/* Sets the key, or removes it if the value is empty. So a setting that is typed and cleared again changes nothing. */
-function withKey(object, key, value) {
-  const changed = { ...objectOf(object), [key]: value }
-  if (!value) delete changed[key]
-  return changed
+const fieldsOf = settings => ({
+  footer: settings.footer ?? '',
+  cash_unit: String(settings.cash_unit ?? 1),
+  free_off: settings.free_off ? String(settings.free_off / 100) : '',
+  scale_codes: [settings.scale_codes ?? []].flat().join(' '),
+})
+
+/* The value of each field in the rule file. A setting with its default value is null. */
+const VALUES = {
+  footer: text => readText(text) || null,
+  cash_unit: text => (text === '1' ? null : Number(text)),
+  free_off: text => scaled(readYuan(text), 2) || null,
+  scale_codes: text =>
+    text
+      .normalize('NFKC')
+      .toUpperCase()
+      .match(/[^\s,;、]+/g),
 }
 
-const unlessEmpty = object => (Object.keys(object).length > 0 ? object : null)
+const freeOffHint = () =>
+  t('收银员每单最多可以少收这么多，再多须经授权。', 'A cashier may take this much off an order. More needs approval.')
 
-function set(file, key, value) {
-  file.counter = withKey(file.counter, key, value)
-  if (!unlessEmpty(file.counter)) delete file.counter
-}
+const scaleHint = () =>
+  t(
+    '使用条码秤时填写。I 货号，A 金额，W 克数，C 校验位；多种格式用空格分开。',
+    'For scales that print labels. I article, A amount, W grams, C check digit. Put a space between two formats.',
+  )
 
-/* A field edits a key of an object, but the file has `counter` only while that has a setting. */
-function freeOffField(file) {
-  const setting = {
-    get fen() {
-      return objectOf(file.counter).free_off ?? 0
-    },
-    set fen(value) {
-      set(file, 'free_off', value)
-    },
-  }
-  return field(setting, 'fen', 'money', freeOffTitle())
-}
+const Fields = ({ draft }) => html`<fieldset disabled=${!may('propose')}>
+  <${Text}
+    of=${draft}
+    name="footer"
+    label=${t('小票结束语', 'Receipt footer')}
+    more=${{ placeholder: t('如：谢谢惠顾，欢迎再来', 'Such as: Thank you, and see you soon') }}
+  />
+  <label class="text-field">
+    <span>${t('现金抹零', 'Cash rounding')}</span>
+    <select
+      class="choose"
+      aria-label=${t('现金抹零', 'Cash rounding')}
+      onChange=${({ target }) => (draft.cash_unit = target.value)}
+    >
+      ${Object.entries(cashUnits()).map(
+        ([fen, words]) => html`<option key=${fen} value=${fen} selected=${fen === draft.cash_unit}>${words}</option>`,
+      )}
+    </select>
+  </label>
+  <${Amount} of=${draft} name="free_off" label=${freeOffTitle() + t('（元）', ' (yuan)')} placeholder="0" />
+  <small>${freeOffHint()}</small>
+  <${Text}
+    of=${draft}
+    name="scale_codes"
+    label=${t('秤码格式', 'Scale labels')}
+    more=${{ placeholder: '21IIIIIAAAAAC' }}
+  />
+  <small>${scaleHint()}</small>
+</fieldset>`
 
-/* The field keeps what was typed, so that a separator can stand at its end. */
-const ScaleCodes = {
-  props: ['file'],
+/* Fields that the user has not edited follow the rules in force. */
+const SettingsForm = {
+  props: ['source', 'reload'],
   setup(props) {
-    const typed = ref('')
-    const patternsIn = text =>
-      text
-        .normalize('NFKC')
-        .toUpperCase()
-        .match(/[^\s,;、]+/g)
-    function type({ target }) {
-      typed.value = target.value
-      set(props.file, 'scale_codes', patternsIn(target.value))
+    const error = ref(null)
+    const saved = computed(() => fieldsOf(settingsOf(props.source)))
+    const draft = reactive({ ...saved.value, mistakes: {} })
+    const edited = () => Object.keys(VALUES).filter(key => draft[key] !== saved.value[key])
+    askBeforeLeaving(() => edited().length > 0)
+    watch(saved, (now, before) => {
+      for (const key of Object.keys(VALUES)) if (draft[key] === before[key]) draft[key] = now[key]
+    })
+
+    /* A proposal that waits has not changed the settings yet. */
+    const done = () => props.reload().then(() => Object.assign(draft, saved.value))
+
+    function blame(key, words) {
+      draft.mistakes[key] = words
+      showMistake()
     }
-    return () => {
-      const title = t('秤码格式', 'Scale labels')
-      const saved = [objectOf(props.file.counter).scale_codes ?? []].flat().join(' ')
-      const text = (patternsIn(typed.value) ?? []).join(' ') === saved ? typed.value : saved
-      const hint = t('I 货号，A 金额，W 克数，C 校验位', 'I article, A amount, W grams, C check digit')
-      return html`<label class="clause footer">
-        ${title}
-        <input aria-label=${title} title=${hint} placeholder="21IIIIIAAAAAC" value=${text} onInput=${type} />
-      </label>`
+
+    /* HQ begins a mistake with its position in the file. */
+    function explain(refusal) {
+      if (refusal instanceof Error) throw refusal // a mistake of ours, not an answer
+      const [, key, words] = /counter\.(\w+)[^:：]*[:：] ?(.*)/.exec(errorInWords(refusal)) ?? []
+      if (key in VALUES) blame(key, words)
+      else error.value = errorInWords(refusal)
+      props.reload() // a colleague may have changed a setting
     }
+
+    function submit(event) {
+      event.preventDefault()
+      error.value = null
+      if (readYuan(draft.free_off) === null) return blame('free_off', YUAN_MISTAKE())
+      const { source } = props
+      const changes = edited().map(key => ({
+        setting: 'counter.' + key,
+        old: settingsOf(source)[key] ?? null,
+        new: VALUES[key](draft[key]),
+      }))
+      askToChange({ changes, source, reason: t('修改收银设置', 'Settings of the counter'), done }).catch(explain)
+    }
+
+    return () => html`<form class="card object-form counter-settings" novalidate onSubmit=${submit}>
+      <${Fields} draft=${draft} />
+      ${error.value && html`<p class="note danger" role="alert">${error.value}</p>`}
+      ${
+        may('propose') &&
+        html`<div class="buttons">
+          <${ElButton} type="primary" native-type="submit">${{ default: submitLabel }}<//>
+        </div>`
+      }
+    </form>`
   },
 }
 
-export function Settings({ file }) {
-  const { cash_unit: unit = 1, footer } = objectOf(file.counter)
-  const cashTitle = t('现金抹零', 'Cash rounding')
-  const footerTitle = t('小票结束语', 'Receipt footer')
-  const chooseUnit = ({ target }) => set(file, 'cash_unit', target.value !== '1' && Number(target.value))
-  return html`<p class="clauses">
-    <label class="clause">
-      ${cashTitle}${' '}
-      <select class="field" aria-label=${cashTitle} onChange=${chooseUnit}>
-        ${Object.entries(cashUnits()).map(
-          ([fen, words]) => html`<option key=${fen} value=${fen} selected=${fen === String(unit)}>${words}</option>`,
-        )}
-      </select>
-    </label>
-    <label class="clause">
-      ${freeOffTitle()}${' '}
-      <${Sentence} of=${[freeOffField(file)]} />
-    </label>
-    <label class="clause footer">
-      ${footerTitle}
-      <input aria-label=${footerTitle} value=${footer} onInput=${({ target }) => set(file, 'footer', target.value)} />
-    </label>
-    <${ScaleCodes} file=${file} />
-  </p>`
+export const ReceiptSettings = {
+  setup() {
+    const sources = sourceReader()
+    const state = load(options => readRules(sources, options))
+    const content = data => [
+      html`<${Pending} of=${data} />`,
+      html`<${SettingsForm} source=${data.inForce ?? NO_RULES} reload=${state.reload} />`,
+    ]
+    const title = () => t('收银与小票', 'Counter and receipts')
+    return () => html`<${Page} title=${title()} of=${state}>${{ default: content }}<//>`
+  },
 }

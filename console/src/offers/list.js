@@ -1,9 +1,10 @@
-// The first page of Offers: each offer with its terms and its use, and the ways to add, edit or end one.
-import { ElButton, html } from '../libraries.js'
+// The list of a page of pages.js: each offer with its terms and its use, and the ways to add, edit or end one.
+import { ElButton, html, watch } from '../libraries.js'
 import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { PROMISED, campaignName } from '../marketing/campaign-words.js'
 import { count, local, money } from '../format.js'
+import { mayPlan } from '../parts/crm.js'
 import { DataTable } from '../parts/data-table.js'
 import { showResult } from '../parts/form.js'
 import { Icon } from '../parts/icons.js'
@@ -18,6 +19,7 @@ import { askToChange, objectOf } from './change-list.js'
 import { summaryOf } from './change-words.js'
 import { CouponCounts } from './coupon-counts.js'
 import { addRule, beginChanges, beginFile, draft, endedRule, writeText } from './draft.js'
+import { OFFER_PAGES, pathOf } from './pages.js'
 import { addPromise, couponOf, editPromise, endPromise, promiseInWords, readPromises } from './promises.js'
 import { idOf, inWords, kindOf, labelOf, rulesOf, sections, statusOf, storeNow } from './sentences.js'
 import { sourceReader } from './source.js'
@@ -34,7 +36,6 @@ const tabs = () => ({
   running: t('进行中', 'Running'),
   scheduled: t('未开始', 'Scheduled'),
   ended: t('已结束', 'Ended'),
-  types: t('等级与卡种', 'Tiers and card types'),
 })
 
 /* The icon and the colour of each section, and of each promise's trigger. */
@@ -114,10 +115,19 @@ function Time({ offer }) {
   ]
 }
 
+/* What a promotion means if its file does not say otherwise. Support must be able to explain that to a customer. */
+function impliedTerms({ section, rule }) {
+  if (section.key !== 'promotions' || rule.group === 'coupon') return []
+  const hasAll = !['sku', 'categories', 'categories_except'].some(key => key in rule)
+  return [hasAll && t('全部商品', 'All articles'), !('walk_ins' in rule) && t('仅限会员', 'Members only')].filter(
+    Boolean,
+  )
+}
+
 function Title({ offer }) {
   const { section, rule, source, promise } = offer
   const [icon, colour] = lookOf(offer)
-  const words = () => inWords(section, rule, source, NOT_IN_TERMS)
+  const words = () => [inWords(section, rule, source, NOT_IN_TERMS), ...impliedTerms(offer)].join(' · ')
   const [name, terms] = [nameOf(offer), promise ? promiseInWords(promise, rule.id && words()) : words()]
   const dates = offer.tab === 'scheduled' && html`<small class="narrow-only">${timeInWords(offer)}</small>`
   return html`<span class="offer-title">
@@ -128,7 +138,7 @@ function Title({ offer }) {
 
 function editRule(section, id) {
   writeText()
-  go('/offers', { edit: 1, section: section.key, rule: id })
+  go(pathOf(section.key), { edit: 1, section: section.key, rule: id })
 }
 
 const promiseActions = (data, { promise: { campaign, paused_by: pausedBy }, tab }) => [
@@ -170,20 +180,18 @@ function columnsOf(data, tab, uses) {
   const terms = [
     text(t('门店', 'Stores'), offer => storesInWords(offer.rule)),
     text(t('时间', 'Time'), timeInWords, offer => html`<${Time} offer=${offer} />`),
-    used(t('近 30 天使用', 'Orders, 30 days'), 'count', 'orders', count),
-    used(t('近 30 天让利', 'Cost, 30 days'), 'money', 'cost', money),
-  ]
+    uses && used(t('近 30 天使用', 'Orders, 30 days'), 'count', 'orders', count),
+    uses && used(t('近 30 天让利', 'Cost, 30 days'), 'money', 'cost', money),
+  ].filter(Boolean)
   return [
     { title: t('名称', 'Name'), kind: 'text', value: nameOf, show: offer => html`<${Title} offer=${offer} />` },
     text(t('类型', 'Kind'), kind, offer => html`<span class=${'tag ' + lookOf(offer)[1]}>${kind(offer)}</span>`),
     ...(tab === 'types' ? [] : terms),
-    ...(may('propose')
-      ? [actionsColumn(nameOf, offer => (offer.promise ? promiseActions : actionsOf)(data, offer))]
-      : []),
+    ...(mayPlan() ? [actionsColumn(nameOf, offer => (offer.promise ? promiseActions : actionsOf)(data, offer))] : []),
   ]
 }
 
-function chooseKind(data) {
+function chooseKind(data, path) {
   function add(section, model) {
     // No change can carry a price list, so its rule is published as a file.
     if (section.key === 'prices' && 'list' in model) beginFile(data.versions, data.newest)
@@ -198,7 +206,7 @@ function chooseKind(data) {
       )}
     </p>
   </div>`
-  const ordered = () => sections().sort((a, b) => (b.key === 'top_ups') - (a.key === 'top_ups'))
+  const ordered = () => OFFER_PAGES[path].sections.map(key => sections().find(section => section.key === key))
   const promise = trigger =>
     html`<${ElButton} key=${trigger} onClick=${() => addPromise(data, trigger, data.reload)}>
       ${word('trigger', trigger)}
@@ -209,9 +217,9 @@ function chooseKind(data) {
   </div>`
   const content = () => {
     const [first, ...others] = ordered().map(kinds)
-    return [first, user.value.has_crm && promises(), ...others]
+    return [first, path === '/offers' && user.value.has_crm && promises(), ...others]
   }
-  showResult({ title: () => t('新建优惠', 'New offer'), content, isChoice: true })
+  showResult({ title: OFFER_PAGES[path].add, content, isChoice: true })
 }
 
 const Notice = ({
@@ -255,82 +263,108 @@ export const Pending = ({ of: data }) => [
     }),
 ]
 
-function Offers({ data, uses }) {
-  const offers = allOffers(data)
+function Offers({ data, uses, path }) {
+  const offers = allOffers(data).filter(offer => pathOf(offer.section.key) === path)
   const tab = Object.hasOwn(tabs(), route.query.tab) ? route.query.tab : 'running'
   const within = name => offers.filter(offer => offer.tab === name)
   const link = ([name, title]) =>
-    html`<a key=${name} href=${'#/offers?tab=' + name} aria-current=${name === tab ? 'page' : null}>
+    html`<a key=${name} href=${`#${path}?tab=${name}`} aria-current=${name === tab ? 'page' : null}>
       ${`${title} ${within(name).length || ''}`.trim()}
     </a>`
-  return html`<section class="card offers">
-    <nav class="tabs" aria-label=${t('优惠的状态', 'Status of the offers')}>
-      ${Object.entries(tabs()).map(link)}
-    </nav>
-    <${DataTable}
-      key=${tab}
-      id=${offer => offer.key}
-      rows=${within(tab)}
-      columns=${columnsOf(data, tab, uses)}
-      firstRows=${SHOWN_MAX}
-      empty=${t('这里还没有优惠。', 'There is no such offer.')}
-    />
-  </section>`
+  const table = name => html`<${DataTable}
+    key=${name}
+    id=${offer => offer.key}
+    rows=${within(name)}
+    columns=${columnsOf(data, name, uses)}
+    firstRows=${SHOWN_MAX}
+    empty=${t('这里还没有内容。', 'There is nothing here yet.')}
+  />`
+  const hasTypes = path === pathOf('tiers')
+  return [
+    hasTypes &&
+      html`<section class="card offers types">
+        <h2>${t('等级与卡种', 'Tiers and card types')}</h2>
+        ${table('types')}
+      </section>`,
+    html`<section class="card offers">
+      ${hasTypes && html`<h2>${t('积分规则', 'Points')}</h2>`}
+      <nav class="tabs" aria-label=${t('优惠的状态', 'Status of the offers')}>
+        ${Object.entries(tabs()).map(link)}
+      </nav>
+      ${table(tab)}
+    </section>`,
+  ]
 }
 
 const budgets = ({ items, next }) => items.length > 0 && html`<${Budgets} rows=${items} hasMore=${!!next} />`
 
+/* Returns a function for the use of each rule by its id, or for null if the user may not see that. The list works
+ * without this report, which may take long. */
+function loadUses() {
+  if (!may('rules') && !may('stores')) return () => null
+  const report = load('/reports/promotions', { isCostly: true })
+  return () => new Map(report.data?.groups.map(row => [row.rule, row]))
+}
+
+async function readPromotions(options) {
+  const [budgets, coupons, promises] = await Promise.all([
+    get('/budgets?sort=use', options),
+    get('/coupons', options),
+    readPromises(options),
+  ])
+  return { ...promises, budgets, coupons: coupons.items }
+}
+
 export const OfferList = {
-  setup() {
+  props: ['path'],
+  setup({ path }) {
     const sources = sourceReader()
     const state = load(async options => {
-      const [rules, budgets, coupons, promises] = await Promise.all([
-        readRules(sources, options),
-        get('/budgets?sort=use', options),
-        get('/coupons', options),
-        readPromises(options),
-      ])
-      return { ...rules, ...promises, budgets, coupons: coupons.items, reload: () => state.reload() }
+      const parts = await Promise.all([readRules(sources, options), path === '/offers' && readPromotions(options)])
+      return Object.assign({ reload: () => state.reload() }, ...parts)
     })
-    // The list works without this report, which may take long.
-    const report = load('/reports/promotions', { isCostly: true })
+    const uses = loadUses()
+    // Today links here with `new`.
+    watch(
+      () => state.data,
+      data => route.query.new && may('propose') && chooseKind(data, path),
+      { once: true },
+    )
     const button = (words, onClick, type) =>
       html`<${ElButton} key=${words} type=${type} onClick=${onClick}>${words}<//>`
 
     return () =>
-      html`<${Page} title=${t('营销', 'Offers')} of=${state}>
+      html`<${Page} title=${OFFER_PAGES[path].title()} of=${state}>
         ${{
           actions: data => [
-            data.inForce &&
-              button(t('试算一单', 'Test an order'), () => go('/offers', { version: data.current.version })),
-            button(t('版本记录', 'All versions'), () => go('/offers', { history: 1 })),
-            may('propose') && button(t('新建优惠', 'New offer'), () => chooseKind(data), 'primary'),
+            data.inForce && button(t('试算一单', 'Test an order'), () => go(path, { version: data.current.version })),
+            may('propose') && button(OFFER_PAGES[path].add(), () => chooseKind(data, path), 'primary'),
           ],
           default: data => html`
             <${Pending} of=${data} />
-            <${Offers} data=${data} uses=${new Map(report.data?.groups.map(row => [row.rule, row]))} />
-            ${budgets(data.budgets)}
-            ${data.coupons.length > 0 && html`<${CouponCounts} rows=${data.coupons} />`}
+            <${Offers} data=${data} uses=${uses()} path=${path} />
+            ${data.budgets && budgets(data.budgets)}
+            ${data.coupons?.length > 0 && html`<${CouponCounts} rows=${data.coupons} />`}
           `,
         }}
       <//>`
   },
 }
 
-/* For a user with a scope: the offers at their stores, read-only. */
+/* For a user without the right `rules`: the offers at their stores, read-only. */
 export const StoreOffers = {
-  setup() {
+  props: ['path'],
+  setup({ path }) {
     const state = load(async options => {
       const { rules, names, as_of: now } = await withNames(get('/offers', options), options)
       const source = Object.freeze({ file: rules, lists: {}, names })
       return { inForce: source, newest: source, as_of: now }
     })
-    const report = load('/reports/promotions', { isCostly: true })
-    const uses = () => new Map(report.data?.groups.map(row => [row.rule, row]))
+    const uses = loadUses()
 
     return () =>
-      html`<${Page} title=${t('营销', 'Offers')} of=${state}>
-        ${{ default: data => html`<${Offers} data=${data} uses=${uses()} />` }}
+      html`<${Page} title=${OFFER_PAGES[path].title()} of=${state}>
+        ${{ default: data => html`<${Offers} data=${data} uses=${uses()} path=${path} />` }}
       <//>`
   },
 }

@@ -9,12 +9,12 @@ import { notifyError } from '../parts/notify.js'
 import { askToChange, changesBetween, objectOf } from './change-list.js'
 import { findRule } from './draft.js'
 import { useDraft } from './editing.js'
-import { plain } from './fields.js'
 import { showHistory } from './history.js'
 import { notesOfRule } from './mistakes.js'
 import { Overlaps } from './overlaps.js'
+import { OFFER_PAGES, pathOf } from './pages.js'
 import { RuleFields } from './rule-form.js'
-import { kindOf, labelOf, sections, statusOf, stepsOf } from './sentences.js'
+import { kindOf, labelOf, phraseOf, sections, statusOf, stepsOf } from './sentences.js'
 import { write } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
 
@@ -37,7 +37,7 @@ function Seen({ section, rule, source, check }) {
         .filter(term => !/^(充|Top up) /.test(term))
     : []
   const tiles = html`<div class="step-tiles">${steps.map(step => html`<${Step} step=${step} />`)}</div>`
-  const phrase = words ? said(words.phrase) : plain(section.sentence(rule), source)
+  const phrase = words ? said(words.phrase) : phraseOf(section, rule, source)
   const content = [
     steps.length > 0 ? tiles : html`<p class="offer-tile">${labelOf(section, rule)}<b>${phrase}</b></p>`,
     html`<small>${terms.join(' · ')}</small>`,
@@ -119,7 +119,7 @@ export const OfferForm = {
 
     function propose(changes, reason) {
       const rule = findRule(edited.value.file, sectionOf(), id)
-      const done = () => close('/offers', { tab: sectionOf().isType ? 'types' : statusOf(rule) })
+      const done = () => close(pathOf(key), sectionOf().isType ? {} : { tab: statusOf(rule) })
       return askToChange({ changes, source: edited.value, reason, done }).catch(notifyError)
     }
 
@@ -142,7 +142,7 @@ export const OfferForm = {
       const kind = kindOf(section, rule)
       return html`<header class="page-head">
         <h1>
-          <a href="#/offers">${t('优惠', 'Offers')}</a>
+          <a href=${'#' + pathOf(key)}>${OFFER_PAGES[pathOf(key)].title()}</a>
           ${' / ' + (published ? labelOf(section, published) : t(`新建${kind}`, `New: ${kind}`))}
         </h1>
         <div class="page-actions">
@@ -154,7 +154,7 @@ export const OfferForm = {
           />`
           }
           ${published && html`<${Link} text=${t('删除…', 'Remove…')} act=${remove} />`}
-          <${ElButton} onClick=${() => (location.hash = '/offers')}>${{ default: () => t('取消', 'Cancel') }}<//>
+          <${ElButton} onClick=${() => (location.hash = pathOf(key))}>${{ default: () => t('取消', 'Cancel') }}<//>
           <${ElButton} type="primary" aria-disabled=${isBusy.value} onClick=${submit}>${{ default: submitLabel }}<//>
         </div>
       </header>`

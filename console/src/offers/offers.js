@@ -1,4 +1,4 @@
-// The Offers screen, and its pages about versions: what each one changes, and which stores run it.
+// The screens of the offers, and their pages about versions: what each one changes, and which stores run it.
 import { ElButton, html } from '../libraries.js'
 import { t, word } from '../language.js'
 import { get, load } from '../api.js'
@@ -12,6 +12,7 @@ import { Editor, Overtaken } from './editor.js'
 import { OfferList, StoreOffers } from './list.js'
 import { OfferForm } from './offer-form.js'
 import { Overlaps } from './overlaps.js'
+import { OFFER_PAGES } from './pages.js'
 import { save, sourceReader } from './source.js'
 import { DayTrial, Findings, ReceiptTrial, keepTrying } from './trials.js'
 import { openProposals, readRules, readVersions, stateOf, unlessLost, versionName } from './versions.js'
@@ -52,7 +53,7 @@ const stateColumn = () => ({
 const reasonOf = ({ reason }) => (reason === 'the base rules' ? t('系统初始规则', 'Initial rules') : reason)
 const storeTime = time => time?.replace('T', ' ') ?? t('立即', 'Immediately')
 
-const Versions = {
+const VersionList = {
   setup() {
     const sources = sourceReader()
     const all = load(options => readRules(sources, options))
@@ -63,10 +64,9 @@ const Versions = {
     }
 
     return () =>
-      html`<${Page} title=${t('版本记录', 'Versions of the offers')} of=${all}>
+      html`<${Page} title=${t('版本记录', 'Versions of the rules')} of=${all}>
         ${{
           actions: data => [
-            html`<a href="#/offers">${t('全部优惠', 'All offers')}</a>`,
             may('propose') &&
               html`<${ElButton} type="primary" onClick=${() => edit(data)}>
                 ${t('新建版本', 'New version')}
@@ -82,7 +82,7 @@ const Versions = {
                   <${DataTable}
                     id=${row => row.id}
                     rows=${open}
-                    open=${row => go('/offers', { proposal: row.id })}
+                    open=${row => go('/versions', { proposal: row.id })}
                     columns=${[
                       {
                         title: t('原因', 'Reason'),
@@ -109,7 +109,7 @@ const Versions = {
                   id=${row => row.version}
                   rows=${versions}
                   file="rules"
-                  open=${row => go('/offers', { version: row.version })}
+                  open=${row => go('/versions', { version: row.version })}
                   empty=${t(
                     '还没有规则。第一家门店入网时会得到基础规则。',
                     'There are no rules yet. The first store gets the base rules when it enrols.',
@@ -328,7 +328,7 @@ const One = {
     const button = (words, onClick, type) =>
       html`<${ElButton} type=${type} onClick=${onClick}>${{ default: () => words }}<//>`
     function title() {
-      if (!one.data) return t('营销', 'Offers')
+      if (!one.data) return t('优惠', 'Offers')
       const { number, source, proposal } = one.data
       const name = versionName(source.file.name)
       if (!number) return t(`修改申请 ${proposal.id}`, `Proposed changes ${proposal.id}`)
@@ -343,7 +343,7 @@ const One = {
             const catalog = catalogOf(source)
             return html`
               <a href="#/offers">${t('全部优惠', 'All offers')}</a>
-              <a href="#/offers?history=1">${t('版本记录', 'All versions')}</a>
+              <a href="#/versions">${t('版本记录', 'All versions')}</a>
               <button
                 type="button"
                 class="link"
@@ -421,13 +421,20 @@ const One = {
   },
 }
 
+function chosenOne() {
+  const { version, proposal } = route.query
+  const key = `${version} ${proposal}`
+  return (version || proposal) && html`<${One} key=${key} version=${version} proposal=${proposal} />`
+}
+
+export const Versions = () => chosenOne() || html`<${VersionList} />`
+
 export function Offers() {
-  const { edit, section, rule, version, proposal, history } = route.query
-  if (!may('rules')) return html`<${StoreOffers} />`
+  const { edit, section, rule } = route.query
+  const path = route.path in OFFER_PAGES ? route.path : '/offers' // as a home page, it may have any address
+  if (!may('rules')) return html`<${StoreOffers} path=${path} />`
   if (edit && section && draft.value && !draft.value.isFile)
     return html`<${OfferForm} key=${rule} section=${section} rule=${rule} />`
   if (edit && draft.value) return html`<${Editor} open=${{ section, rule }} />`
-  if (version || proposal)
-    return html`<${One} key=${`${version} ${proposal}`} version=${version} proposal=${proposal} />`
-  return history ? html`<${Versions} />` : html`<${OfferList} />`
+  return chosenOne() || html`<${OfferList} path=${path} />`
 }
