@@ -8,9 +8,10 @@ import { askToChange } from '../offers/change-list.js'
 import { notifyError } from '../parts/notify.js'
 import { may } from '../session.js'
 import { yuanInWords } from './article-parts.js'
+import { matching } from './article-search.js'
 import { categoryName } from './catalog-file.js'
 import { Picture, pictureOf, readDetails } from './details.js'
-import { catalogChanges, catalogIn, isOnSale, isOption, nameOf, withCells } from './rows.js'
+import { catalogChanges, catalogIn, isOnSale, nameOf, withCells } from './rows.js'
 
 const PAGE_ROWS = 20
 const SOLD_DAYS = 30
@@ -30,20 +31,6 @@ function switched(article, isOn) {
   if (isSold(article) === isOn) return article.rows
   return article.rows.map((row, i) =>
     isOnSale(row) === isOn || (isOn && excludes(row, i)) ? row : withCells(row, { on_sale: isOn ? 'yes' : 'no' }),
-  )
-}
-
-const folded = text => text.normalize('NFKC').toLowerCase()
-
-/* Options have their own page, so the list has them only if the user asks for them. */
-function matching(articles, { category, search }) {
-  const words = folded(search.trim())
-  const has = ({ sku, cells }) =>
-    [sku, cells.name, cells.name_en, cells.barcodes].join('\n').toLowerCase().includes(words)
-  return articles.filter(
-    article =>
-      (category ? article.cells.category === category : words || !isOption(article)) &&
-      (!words || has(article) || folded(article.cells.name).includes(words)),
   )
 }
 
