@@ -1,6 +1,7 @@
 // The modules that the bundle exports, so that a test or the browser's tools can call them in the running page. A test
 // gets one by `pageModule('api')`.
 export * as api from './api.js'
+export * as help from './parts/help.js'
 export * as language from './language.js'
 export * as menu from './menu.js'
 export * as merchantCheck from './payments/merchant-check.js'

@@ -1,49 +1,10 @@
-// The link from each page to its guide, which opens beside the page. The server sends the files of docs/ as they are.
+// The help of each page: a few steps, and then a link to its guide. The server sends the files of docs/ as they are.
 import { ElDrawer, h, html, loadMarkdown, ref, shallowReactive, watch } from '../libraries.js'
 import { language, t } from '../language.js'
+import { helpOf } from './help.js'
 import { Icon } from './icons.js'
 
-/* The files of docs/guides, with the paths of the pages that each explains. Other pages have `owner/console`. */
-const GUIDES = {
-  'cashier/appointments': '/appointments',
-  'cashier/members': '/cards',
-  'cashier/tickets': '/tickets',
-  'developer/events': '/integrations',
-  'finance/bills': '/bills /merchants',
-  'finance/custody': '/liability /custody',
-  'finance/days': '/days /shifts',
-  'finance/expenses': '/expenses /balances',
-  'finance/exports': '/vouchers',
-  'finance/months': '/books-check',
-  'finance/refunds': '/refunds',
-  'finance/settlement': '/settlements',
-  'finance/transactions': '/transactions',
-  'operator/admin': '/exceptions',
-  'operator/alerts': '/alerts',
-  'operator/import': '/import',
-  'operator/messages': '/messages',
-  'operator/online-payments': '/payments',
-  'operator/providers': '/providers',
-  'operator/quotas': '/quotas',
-  'operator/renewals': '/renewals',
-  'operator/settings': '/store-settings /users /log /doctor',
-  'operator/upgrades': '/upgrades',
-  'operator/users': '/approvals /security',
-  'owner/articles': '/articles /options',
-  'owner/campaigns': '/campaigns /follow-ups',
-  'owner/posters': '/brand /posters',
-  'owner/region': '/stores',
-  'owner/reports': '/reports',
-  'owner/rules': '/offers',
-  'owner/segments': '/stages',
-  'owner/stock': '/stock',
-}
-
-function addressOf(path) {
-  const page = '/' + path.split('/')[1]
-  const name = Object.keys(GUIDES).find(guide => GUIDES[guide].split(' ').includes(page)) ?? 'owner/console'
-  return new URL(`docs/guides/${name}${t('.zh-CN', '')}.md`, location.href)
-}
+const addressOf = path => new URL(`docs/guides/${helpOf(path).guide}${t('.zh-CN', '')}.md`, location.href)
 
 const isServed = url => url.origin === location.origin && /\/docs\/(guides|runbooks|glossary).*\.md$/.test(url.pathname)
 
@@ -89,10 +50,16 @@ function render(tokens, base, open) {
   return all(tokens)
 }
 
+const Steps = ({ of: { zh, en }, openGuide }) => [
+  html`<ol>${t(zh, en).map(step => html`<li>${step}</li>`)}</ol>`,
+  html`<p class="hint">${t('您的角色无权使用的按钮不会显示。', 'You see only the buttons that your role may use.')}</p>`,
+  html`<button type="button" class="link" onClick=${openGuide}>${t('查看完整指南', 'Read the whole guide')}</button>`,
+]
+
 export const Guide = {
   props: ['path'],
   setup(props) {
-    const shown = shallowReactive({ url: null, tokens: null, hasFailed: false })
+    const shown = shallowReactive({ isOpen: false, url: null, tokens: null, hasFailed: false })
     const text = ref(null)
 
     async function open(url) {
@@ -107,7 +74,7 @@ export const Guide = {
     }
 
     const openOwn = () => open(addressOf(props.path))
-    const close = () => (shown.url = null)
+    const show = isOpen => Object.assign(shown, { isOpen, url: null })
 
     function scroll() {
       const headings = [...(text.value?.querySelectorAll('[data-anchor]') ?? [])]
@@ -118,6 +85,7 @@ export const Guide = {
     watch(language, () => shown.url && openOwn())
 
     function content() {
+      if (!shown.url) return html`<${Steps} of=${helpOf(props.path)} openGuide=${openOwn} />`
       if (shown.hasFailed)
         return html`<p role="alert">${t('无法读取，请重试。', 'This cannot be read. Try again.')}</p>`
       return shown.tokens
@@ -126,15 +94,16 @@ export const Guide = {
     }
 
     return () => {
-      const title = t('使用指南', 'Guide')
+      const title = t('帮助', 'Help')
+      const size = `min(${shown.url ? 760 : 400}px, 100%)`
       const article = () => html`<article class="guide" ref=${text} tabindex="0">${content()}</article>`
-      return html`<button type="button" class="link to-guide" aria-label=${title} onClick=${openOwn}>
+      return html`<button type="button" class="link to-guide" aria-label=${title} onClick=${() => show(true)}>
           <${Icon} of="guide" />
           <span>${title}</span>
         </button>
         ${
-          shown.url &&
-          html`<${ElDrawer} modelValue=${true} title=${title} size="min(760px, 100%)" onClose=${close}>
+          shown.isOpen &&
+          html`<${ElDrawer} modelValue=${true} title=${title} size=${size} onClose=${() => show(false)}>
             ${{ default: article }}
           <//>`
         }`
