@@ -79,12 +79,12 @@ export function Change({ now, before, isCost }) {
 }
 
 /* The change of a `field` of the API's `comparison`, for the hint of a metric. */
-export function versusLastWeek(comparison, field) {
+export function versusLastWeek(comparison, field, words = t('较上周同期', 'vs last week')) {
   const { amount, last_week: before } = comparison[field]
   if (!(before > 0)) return null
   const scope = comparison.stores_left_out > 0 ? t('（不含离线门店）', ', excluding offline stores') : ''
   return html`<span class="compared">
-    <${Change} now=${amount} before=${before} />${t(' 较上周同期', ' vs last week') + scope}
+    <${Change} now=${amount} before=${before} />${' ' + words + scope}
   </span>`
 }
 

@@ -1,4 +1,5 @@
 // A part of Today: what a new chain still has to set up. It is gone when all is done, or a month after the first sale.
+// From that sale on, it stands below the day's figures.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { load } from '../api.js'
@@ -13,12 +14,7 @@ import { user } from '../session.js'
 
 /* Each is [its key in `done`, its page, its title, a hint]. */
 const steps = () => [
-  [
-    'stores',
-    '/store-settings',
-    t('开通门店', 'Open a store'),
-    t('添加门店，并让门店主机入网', 'Add it, and enrol its host'),
-  ],
+  ['stores', '/stores', t('开通门店', 'Open a store'), t('添加门店，并让门店主机入网', 'Add it, and enrol its host')],
   [
     'articles',
     '/articles',
@@ -29,13 +25,13 @@ const steps = () => [
     'offers',
     '/offers',
     t('设置优惠', 'Set up your offers'),
-    t('充值赠送、会员价、次卡', 'Top-up bonuses, member prices, packages'),
+    t('充值赠送、会员价、满减', 'Top-up bonuses, member prices, discounts'),
   ],
   [
     'staff',
-    '/stores',
+    '/staff',
     t('添加店长和收银员', 'Add managers and cashiers'),
-    t('点击一家门店，再点“添加员工”', 'Click a store, and then “Add employee”'),
+    t('点“添加员工”，先添加一位有店长权限的员工', 'Click “Add employee”, and begin with a manager'),
   ],
   [
     'members',
@@ -45,7 +41,7 @@ const steps = () => [
   ],
   [
     'sale',
-    '/stores',
+    '/staff',
     t('在收银端完成第一笔销售', 'Make the first sale at the counter'),
     t('为店长生成店长码，店长凭它登录收银端', 'Give the manager a code, with which they sign in there'),
   ],
@@ -97,7 +93,7 @@ export const FirstSteps = {
       const all = steps()
       const n = all.filter(([key]) => done[key]).length
       if (n === all.length) return null
-      return html`<section class="card stack first-steps">
+      return html`<section class=${['card stack first-steps', done.sale && 'below']}>
         <h2>${t('开业准备', 'First steps')} <small>${n} / ${all.length}</small></h2>
         <ol>
           ${all.map(step => html`<${Step} key=${step[0]} of=${step} isDone=${done[step[0]]} />`)}

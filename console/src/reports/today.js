@@ -1,126 +1,69 @@
-// The Today screen: today's sales and top-ups, and the tasks that need the user's attention.
-import { html } from '../libraries.js'
-import { said, t, word } from '../language.js'
-import { load } from '../api.js'
+// The Today screen: today's figures, the stores by their sales, the best sellers, and what the user has to do.
+import { ElButton, html } from '../libraries.js'
+import { nameIn, t } from '../language.js'
+import { get, load } from '../api.js'
 import { LastCheck } from '../ledger/books-check.js'
-import { atLeast, count, lasting, money, signed } from '../format.js'
+import { atLeast, count, money, weekday } from '../format.js'
+import { pieces } from '../numbers.js'
 import { Chart } from '../parts/charts.js'
-import { Troubles, mayExamine } from '../parts/findings.js'
+import { mayPlan } from '../parts/crm.js'
+import { DataTable } from '../parts/data-table.js'
+import { examine, mayExamine, troublesOf } from '../parts/findings.js'
 import { Metric, versusLastWeek } from '../parts/marks.js'
-import { regionName } from '../parts/names.js'
+import { allStores, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
-import { RecentHits } from './loss-prevention.js'
-import { may } from '../session.js'
+import { go, route } from '../route.js'
+import { may, user } from '../session.js'
+import { StoresToday, refundedAtTills } from '../stores/stores.js'
+import { StoreChoice, present } from './filters.js'
 import { FirstSteps } from './first-steps.js'
-import { StoresToday, refundedAtTills, relayAdvice } from '../stores/stores.js'
+import { RecentHits } from './loss-prevention.js'
+import { Tasks } from './tasks.js'
 
-/* Title and detail of each kind of task. `store` is the first store or article that the task is about. */
-const TASKS = {
-  proof_failed: n => [
-    t(`账目核对发现 ${n} 处差异`, `The books check found differences: ${n}`),
-    t('请暂停月结，并通知运维人员', 'Close no month, and notify the sysadmin'),
-  ],
-  proof_unfinished: () => [t('账目核对未能完成', 'The books check did not finish'), t('请重新核对', 'Run it again')],
-  proof_overdue: () => [t('账目核对已逾期', 'The books check is overdue'), t('请立即核对', 'Run it now')],
-  proof_full_overdue: () => [
-    t('全量账目核对已逾期', 'The full books check is overdue'),
-    t('请点“全量核对”', 'Click “Full check”'),
-  ],
-  exception: n => [t(`${n} 个异常待处理`, `Open exceptions: ${n}`), t('请优先处理最早的异常', 'Start with the oldest')],
-  relay_offline(n, name, link) {
-    const region = regionName(new URLSearchParams(link.split('?')[1]).get('region'), name)
-    return [
-      t(`${region}：中继离线，影响 ${n} 家门店`, `The relay of ${region} is offline; stores affected: ${n}`),
-      relayAdvice(),
-    ]
-  },
-  store_offline: (n, store) => [
-    n === 1
-      ? t(`${store}离线`, `${store} is offline`)
-      : t(`${store}等 ${n} 家门店离线`, `${n} stores are offline, including ${store}`),
-    t('门店可照常收银，今日数据暂不完整', 'Stores can keep selling; today’s figures are incomplete'),
-  ],
-  host_off: (n, store) => [
-    t(`${store}的主机曾关机，请保持夜间开机`, `The host of ${store} was switched off: leave it on at night`),
-    t(`近 7 天，其他门店因此拒绝了 ${n} 笔消费`, `Sales that other stores refused its customers in 7 days: ${n}`),
-  ],
-  queued_refused: (n, store) => [
-    t(`${n} 笔离线收单扣款失败`, `Queued orders that could not be charged: ${n}`),
-    t(`请店长在收银端处理，如${store}`, `The store’s manager must settle them, as in ${store}`),
-  ],
-  day_late: (n, store) => [t(`${n} 个营业日未日结`, `Days not closed: ${n}`), t(`最早：${store}`, `Oldest: ${store}`)],
-  day_differs: (n, store) => [
-    t(`${n} 个营业日有差异`, `Days with differences: ${n}`),
-    t(`最早：${store}`, `Oldest: ${store}`),
-  ],
-  day_incomplete: (n, store) => [
-    t(`${n} 个营业日流水不全`, `Days with missing entries: ${n}`),
-    t(`最早：${store}`, `Oldest: ${store}`),
-  ],
-  bill_open: n => [
-    t(`${n} 笔渠道账单差异待处理`, `Open bill items: ${n}`),
-    t('支付渠道的账单与账面不符，或缺少账单', 'A payment channel’s bill differs from the books, or is missing'),
-  ],
-  bill_missing(n, merchant, link) {
-    const query = new URLSearchParams(link.split('?')[1])
-    return [
-      t(`${n} 份渠道账单未能自动获取`, `Bills that were not fetched: ${n}`),
-      `${word('tender', query.get('channel'))} ${merchant} · ${word('bill_evidence', query.get('because'))}`,
-    ]
-  },
-  refund_waiting: n => [
-    t(`${n} 笔顾客退款待处理`, `Refunds that wait for finance: ${n}`),
-    t('付款前，请先看每一笔的说明', 'Read the note on each one before you pay'),
-  ],
-  ticket_late: n => [
-    t(`${n} 个工单超过 48 小时未回复`, `Tickets without a reply for 48 hours: ${n}`),
-    t('会员正在等待回复', 'Members are waiting'),
-  ],
-  stock_low: (n, article) => [
-    t(`${n} 项库存不足`, `Articles running out: ${n}`),
-    t(`缺口最大：${article}`, `Furthest below its minimum: ${article}`),
-  ],
-  expense_exceeded(n, store, link) {
-    const query = new URLSearchParams(link.split('?')[1])
-    const most = `${store} · ${word('expense_category', query.get('most'))} · ${query.get('month')}`
-    return [t(`${n} 项费用超出预算`, `Expenses over budget: ${n}`), t(`超支最多：${most}`, `Furthest over: ${most}`)]
-  },
-  proposal: n => [
-    t(`${n} 项申请待您审批`, `Awaiting your approval: ${n}`),
-    t('批准后才会生效', 'They take effect only after approval'),
-  ],
-}
-
-const Task = ({ task, now }) => {
-  const [title, detail] = TASKS[task.kind](task.count, said(task.name), task.link)
-  return html`<li class=${task.level}>
-    <a href=${'#' + task.link}>
-      <b>${title}</b>
-      <span>${detail}</span>
-      <time>${task.since && lasting(task.since, now)}</time>
-    </a>
-  </li>`
-}
-
-const Tasks = ({ tasks, now }) => html`<section class="card tasks">
-  <h2>${t('待办', 'To do')}${tasks.length > 0 && html`<span class="badge">${tasks.length}</span>`}</h2>
-  ${tasks.length === 0 && html`<p class="nothing">${t('暂无待办事项。', 'Nothing to do.')}</p>`}
-  <ul>${tasks.map(task => html`<${Task} key=${task.kind + task.link} task=${task} now=${now} />`)}</ul>
-</section>`
+const PROPOSALS_READ = 10 // some may be the user's own
 
 const orders = n => t(`${count(n)} 笔`, n === 1 ? '1 order' : `${count(n)} orders`)
 
-const ofWhichWalkIns = ({ amount, count: n }) =>
-  n > 0 ? t(`（其中散客 ${count(n)} 笔，${money(amount)}）`, ` (${count(n)} walk-in, ${money(amount)})`) : ''
+/* A chain without stores has no business day. */
+const weekAgo = day => (day ? t('上周' + weekday(day).at(-1), 'last ' + weekday(day)) : t('上周', 'last week'))
+const versus = day => t('较' + weekAgo(day), 'vs ' + weekAgo(day))
 
-/* While a store is offline, the sum is only a lower bound. */
-function Sum({ title, of: { amount, count: n }, coverage, compared, more = '' }) {
-  const isWhole = coverage.behind.every(store => store.state === 'online')
-  return html`<${Metric}
-    title=${title}
-    value=${isWhole ? money(amount) : atLeast(amount)}
-    hint=${[compared, isWhole || n > 0 ? orders(n) + more : '']}
-  />`
+/* While a store is offline, each figure is only a lower bound. The money received is not even that, because the store
+ * may have made refunds. */
+function Metrics({ today }) {
+  const { sales, top_ups: topUps, walk_in_sales: walkIns } = today
+  const isWhole = today.coverage.behind.every(store => store.state === 'online')
+  const amount = isWhole ? money : atLeast
+  const atLeastCount = n => (n > 0 ? '≥ ' + count(n) : t('未知', 'Unknown'))
+  const number = isWhole ? count : atLeastCount
+  const [refunds, average, owed] = [today.refunds.amount, today.average_order, today.liability.amount].map(money)
+  const share = sales.amount > 0 && Math.round((100 * (sales.amount - walkIns.amount)) / sales.amount)
+  const received = isWhole
+    ? t(`含充值 · 今日退款 ${refunds}`, `With top-ups · Refunds today: ${refunds}`)
+    : t('不含离线门店未上传的部分', 'Without what offline stores have not sent')
+  return html`<dl class="card metrics today">
+    <${Metric}
+      title=${t('销售额', 'Sales')}
+      value=${amount(sales.amount)}
+      hint=${versusLastWeek(today.comparison, 'sales', versus(today.business_day))}
+    />
+    <${Metric} title=${t('实收', 'Received')} value=${money(today.received)} hint=${received} />
+    <${Metric}
+      title=${t('订单', 'Orders')}
+      value=${number(sales.count)}
+      hint=${today.average_order !== null && t(`客单价 ${average}`, `Average order ${average}`)}
+    />
+    <${Metric}
+      title=${t('充值', 'Top-ups')}
+      value=${amount(topUps.amount)}
+      hint=${t(`储值余额 ${owed}`, `Liability ${owed}`)}
+    />
+    <${Metric}
+      title=${t('新会员', 'New members')}
+      value=${number(today.new_members)}
+      hint=${share !== false && t(`会员消费占 ${share}%`, `Members make ${share}% of sales`)}
+    />
+  </dl>`
 }
 
 /* A relay has no books. While it lacks entries of a store, its sums are only lower bounds. */
@@ -145,7 +88,7 @@ function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
 
 const AtRelay = ({ today }) => html`
   <${RelayMetrics} of=${today} />
-  <${Tasks} tasks=${today.tasks} now=${today.as_of} />
+  <${Tasks} today=${today} />
   <section class="card">
     <h2>${t('各门店今日数据', 'Today by store')}</h2>
     <${StoresToday} today=${today} />
@@ -159,84 +102,118 @@ const AtRelay = ({ today }) => html`
   </section>
 `
 
-const HourBars = ({ hours }) => html`<${Chart}
-  title=${t('每小时销售额', 'Sales by hour')}
-  heading=${t('时段', 'Hour')}
-  kind="money"
-  labels=${hours.map(({ hour }) => `${hour}:00`)}
-  series=${[
-    { name: t('今天', 'Today'), values: hours.map(({ sales }) => sales) },
-    { name: t('上周同日', 'Same day last week'), values: hours.map(({ last_week: before }) => before) },
-  ]}
-/>`
+/* The sums at the beginning of the first hour, and at the end of each. An hour that is still to come has null. */
+function runningSums(amounts) {
+  let sum = 0
+  return [0, ...amounts].map(amount => {
+    sum += amount
+    return amount === null ? null : sum
+  })
+}
 
-export const Today = {
-  setup() {
-    const today = load('/today')
-    return () =>
-      html`<${Page} title=${t('今日', 'Today')} of=${today}>
-        ${{
-          filters: () => [may('approve') && html`<${FirstSteps} />`, mayExamine() && html`<${Troubles} />`],
-          default: ({
-            as_of: now,
-            sales,
-            walk_in_sales: walkIns,
-            top_ups: topUps,
-            refunds,
-            liability,
-            by_hour: hours,
-            tasks,
-            coverage,
-            comparison,
-            loss_prevention: hits,
-            hq,
-          }) =>
-            hq
-              ? html`<${AtRelay} today=${today.data} />`
-              : html`
-                  <dl class="card metrics">
-                    <${Sum}
-                      title=${t('销售额', 'Sales')}
-                      of=${sales}
-                      coverage=${coverage}
-                      compared=${versusLastWeek(comparison, 'sales')}
-                      more=${ofWhichWalkIns(walkIns)}
-                    />
-                    <${Sum}
-                      title=${t('充值', 'Top-ups')}
-                      of=${topUps}
-                      coverage=${coverage}
-                      compared=${versusLastWeek(comparison, 'top_ups')}
-                    />
-                    <${Sum} title=${t('退款', 'Refunds')} of=${refunds} coverage=${coverage} />
-                    <${Metric}
-                      title=${t('储值余额', 'Liability')}
-                      value=${money(liability.amount)}
-                      hint=${t(
-                        `较昨日 ${signed(liability.amount - liability.yesterday)}`,
-                        `${signed(liability.amount - liability.yesterday)} since yesterday`,
-                      )}
-                    />
-                  </dl>
-                  ${may('books') && html`<${LastCheck} />`}
-                  <div class="columns">
-                    <${Tasks} tasks=${tasks.filter(task => task.kind in TASKS)} now=${now} />
-                    <section class="card">
-                      <h2>${t('每小时销售额', 'Sales by hour')}</h2>
-                      ${
-                        hours.length > 0
-                          ? html`<${HourBars} hours=${hours} />`
-                          : html`<p class="nothing">${t('今日暂无消费。', 'No sales yet today.')}</p>`
-                      }
-                    </section>
-                  </div>
-                  <${RecentHits} of=${hits} />
-                  <section class="card">
-                    <h2>${t('各门店今日数据', 'Today by store')}</h2>
-                    <${StoresToday} today=${today.data} />
-                  </section>
-                `,
-        }}
-      <//>`
+function Curve({ today: { by_hour: hours, business_day: day } }) {
+  const title = t('累计销售额', 'Sales so far')
+  if (hours.length === 0)
+    return html`<section class="card">
+      <h2>${title}</h2>
+      <p class="nothing">${t('今日暂无消费。', 'No sales yet today.')}</p>
+    </section>`
+  const series = [
+    { name: t('今天', 'Today'), values: runningSums(hours.map(hour => hour.sales)) },
+    { name: weekAgo(day), values: runningSums(hours.map(hour => hour.last_week)) },
+  ]
+  return html`<section class="card curve">
+    <div class="section-head">
+      <h2>${title}</h2>
+      <small>━ ${series[0].name} ┅ ${series[1].name}</small>
+    </div>
+    <${Chart}
+      title=${title}
+      heading=${t('截至', 'Until')}
+      kind="money"
+      hasLines=${true}
+      labels=${[hours[0].hour, ...hours.map(({ hour }) => hour + 1)].map(hour => `${hour}:00`)}
+      series=${series}
+    />
+  </section>`
+}
+
+function BestSellers({ today: { best_sellers: rows, business_day: day }, store }) {
+  const report = '#/reports/sales?' + new URLSearchParams(present({ from: day, to: day, store, by: 'sku' }))
+  return html`<section class="card wrapping best-sellers">
+    <div class="section-head">
+      <h2>${t('今日热销', 'Best sellers')}</h2>
+      ${rows.length > 0 && html`<a href=${report}>${t('全部', 'All')}</a>`}
+    </div>
+    <${DataTable}
+      id=${row => row.sku}
+      rows=${rows}
+      empty=${t('今日还没有卖出商品。', 'No article was sold yet today.')}
+      columns=${[
+        { title: t('商品', 'Article'), kind: 'text', value: row => nameIn(row, 'sku') },
+        { title: t('销量', 'Sold'), kind: 'count', value: row => row.qty, show: row => pieces(row.qty, row.qty_unit) },
+        { title: t('净销售额', 'Net sales'), kind: 'money', value: row => row.net },
+      ]}
+    />
+  </section>`
+}
+
+const AtHq = ({ today, store, troubles, reload }) => html`
+  <${Metrics} today=${today} />
+  <div class="today-columns">
+    <div class="stack">
+      <${Curve} today=${today} />
+      <section class="card ranking">
+        <h2>${t('门店排行', 'Stores by sales')}</h2>
+        <${StoresToday} today=${today} versus=${versus(today.business_day)} />
+      </section>
+    </div>
+    <div class="stack">
+      <${Tasks} today=${today} troubles=${troubles} reload=${reload} />
+      <${BestSellers} today=${today} store=${store} />
+    </div>
+  </div>
+  ${may('books') && html`<${LastCheck} />`}
+  <${RecentHits} of=${today.loss_prevention} />
+`
+
+/* Without the proposals, the to-do list only counts them. */
+async function readToday(store, options) {
+  if (user.value.is_relay) return get('/today', options)
+  const today = await withNames(get(store ? '/today?' + new URLSearchParams({ store }) : '/today', options), options)
+  if (!today.tasks.some(task => task.kind === 'proposal')) return today
+  const waiting = await get('/proposals?limit=' + PROPOSALS_READ, options).catch(() => ({}))
+  return { ...today, proposals: waiting.items }
+}
+
+const Actions = ({ store }) => [
+  (store || allStores().length > 1) &&
+    html`<${StoreChoice} value=${store} choose=${code => go('/today', present({ store: code }))} />`,
+  mayPlan() && [
+    html`<${ElButton} onClick=${() => go('/articles', { new: 1 })}>${t('新建商品', 'New article')}<//>`,
+    html`<${ElButton} onClick=${() => go('/offers', { new: 1 })}>${t('新建优惠', 'New offer')}<//>`,
+  ],
+]
+
+const Screen = {
+  props: ['store'],
+  setup({ store }) {
+    const state = load(options => readToday(store, options))
+    // It loads by itself, so that it also names the cause when the figures cannot be read.
+    const doctor = mayExamine() ? load(examine) : {}
+    const troubles = () => troublesOf(doctor.data)
+
+    const filters = today => [
+      may('approve') && html`<${FirstSteps} />`,
+      !today && state.error && troubles().length > 0 && html`<${Tasks} troubles=${troubles()} />`,
+    ]
+    const actions = today => !today.hq && html`<${Actions} store=${store} />`
+    const content = today =>
+      today.hq
+        ? html`<${AtRelay} today=${today} />`
+        : html`<${AtHq} today=${today} store=${store} troubles=${troubles()} reload=${state.reload} />`
+    return () => html`<${Page} title=${t('今日', 'Today')} of=${state}>${{ filters, actions, default: content }}<//>`
   },
 }
+
+export const Today = () => html`<${Screen} key=${route.query.store ?? ''} store=${route.query.store} />`
