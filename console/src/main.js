@@ -9,10 +9,10 @@ import { Form } from './parts/form.js'
 import { Guide } from './parts/guide.js'
 import { Icon } from './parts/icons.js'
 import { userName } from './parts/names.js'
-import { Menu, Tabs } from './parts/navigation.js'
-import { Search, maySearch } from './parts/search.js'
+import { InboxLink, Menu, Tabs } from './parts/navigation.js'
+import { Search } from './parts/search.js'
 import { route } from './route.js'
-import { visibleMenu } from './menu.js'
+import { homePath, visibleMenu } from './menu.js'
 import { Security } from './access/security.js'
 import { FirstTotp, Lock, SignIn } from './access/sign-in.js'
 import { isAdmin, needsReload, resume, signOut, user } from './session.js'
@@ -30,9 +30,10 @@ addEventListener('keydown', ({ key }) => key === 'Escape' && closeUserMenu())
 const UserMenu = () => html`<details class="me">
   <summary>
     <${Icon} of="user" />
-    <span><b>${userName(user.value.name)}</b> ${!isAdmin() && said(user.value.role)}</span>
+    <b>${userName(user.value.name)}</b>
   </summary>
   <div>
+    ${!isAdmin() && html`<small>${said(user.value.role)}</small>`}
     <button type="button" lang=${t('en', 'zh')} onClick=${() => speak(t('en', 'zh'))}>${t('English', '中文')}</button>
     ${hasSecurity() && html`<a href=${'#' + SECURITY.path}>${SECURITY.title()}</a>`}
     <button type="button" onClick=${() => signOut(false).catch(notifyError)}>${t('退出', 'Sign out')}</button>
@@ -42,42 +43,54 @@ const UserMenu = () => html`<details class="me">
   </div>
 </details>`
 
-const Header = ({ path }) => html`<header class="top">
-  <a class="brand" href="#/"><${Logo} /><b>${user.value.chain}</b></a>
-  ${maySearch() && html`<${Search} />`}
-  <${Guide} path=${path} />
-  <${UserMenu} />
-</header>`
+function Header({ items, path }) {
+  const inbox = items.find(item => item.isInbox)
+  return html`<header class="top">
+    <a class="brand" href="#/" aria-label=${user.value.chain}><${Logo} /><b>${user.value.chain}</b></a>
+    ${!user.value.is_relay && html`<${Search} items=${items} />`}
+    <div class="top-links">
+      ${inbox && html`<${InboxLink} item=${inbox} />`}
+      <${Guide} path=${path} />
+      <${UserMenu} />
+    </div>
+  </header>`
+}
 
 const ReloadNote = () => html`<p class="note warning" role="status">
   ${t('系统版本已更新。请先保存正在填写的内容，再', 'The server has another version now. Save your work, and then ')}
   <button type="button" class="link" onClick=${() => location.reload()}>${t('刷新页面', 'reload the page')}</button>
 </p>`
 
+function WrongAddress() {
+  const words =
+    route.path === '/invitation'
+      ? t(
+          '您已登录。如要接受邀请，请先退出，再打开邀请链接。',
+          'To accept an invitation, sign out and open its link again.',
+        )
+      : t(
+          '页面不存在或您无权查看，已为您打开首页。',
+          'This page does not exist, or you have no access to it. Here is your home page.',
+        )
+  return html`<p class="note warning">${words}</p>`
+}
+
 const Console = () => {
   const items = visibleMenu()
   const pages = [...items.flatMap(item => item.pages), ...(hasSecurity() ? [SECURITY] : [])]
-  const current = pages.find(page => page.path === route.path) ?? pages[0]
+  const pageAt = path => pages.find(page => page.path === path)
+  const current = pageAt(route.path) ?? pageAt(homePath()) ?? pages[0]
   const currentItem = items.find(item => item.pages.includes(current))
   return html`<div class="console">
     <button type="button" class="skip" onClick=${() => document.getElementById('content').focus()}>
       ${t('跳到内容', 'Skip to the content')}
     </button>
-    <${Header} path=${current.path} />
-    <${Menu} items=${items} current=${currentItem} />
+    <${Header} items=${items} path=${current.path} />
+    <${Menu} items=${items.filter(item => !item.isInbox)} page=${current} />
     <main id="content" tabindex="-1">
       ${needsReload.value && html`<${ReloadNote} />`}
-      ${currentItem?.pages.length > 1 && html`<${Tabs} item=${currentItem} current=${current} />`}
-      ${
-        route.path.length > 1 &&
-        route.path !== current.path &&
-        html`<p class="note warning">
-          ${t(
-            '页面不存在或您无权查看，已为您打开首页。',
-            'This page does not exist, or you have no access to it. Here is your home page.',
-          )}
-        </p>`
-      }
+      ${currentItem && html`<${Tabs} item=${currentItem} page=${current} />`}
+      ${route.path.length > 1 && route.path !== current.path && html`<${WrongAddress} />`}
       <${current.screen} key=${current.path} />
     </main>
     <${Form} />

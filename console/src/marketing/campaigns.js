@@ -82,7 +82,7 @@ const List = {
     const state = load(readCampaigns)
 
     return () =>
-      html`<${Page} title=${t('营销活动', 'Campaigns')} of=${state}>
+      html`<${Page} title=${t('定向营销', 'Campaigns')} of=${state}>
         ${{
           actions: () =>
             mayPlan()

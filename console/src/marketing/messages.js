@@ -6,14 +6,13 @@ import { Choice } from '../finance/inputs.js'
 import { DataTable } from '../parts/data-table.js'
 import { showResult } from '../parts/form.js'
 import { State, markName } from '../parts/marks.js'
-import { Page } from '../parts/page.js'
+import { NO_DATA, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { Secret } from '../parts/secret.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import {
   MINOR,
-  NO_DATA,
   ProvidersLink,
   accountColumn,
   change,

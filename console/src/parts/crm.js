@@ -7,17 +7,14 @@ import { accountName, readNames } from '../members/marks.js'
 import { mistake, openForm, plain } from './form.js'
 import { withNames } from './names.js'
 import { notify } from './notify.js'
-import { More, Page } from './page.js'
+import { More, NO_DATA, Page } from './page.js'
 import { may, user } from '../session.js'
-
-/* For a `Page` whose parts load their own data. */
-export const NO_DATA = { data: {} }
 
 export const mayPlan = () => may('rules') && may('propose')
 
 const Explanation = () => html`<p class="card nothing">
   ${t(
-    '会员分群、营销活动、消息、回访和系统对接需要客户关系服务 trib-crm，本连锁尚未启用。如需使用，请联系运维人员。',
+    '会员分群、定向营销、消息、回访和系统对接需要客户关系服务 trib-crm，本连锁尚未启用。如需使用，请联系运维人员。',
     'Segments, campaigns, messages, follow-ups and integrations need the service trib-crm. ' +
       'This chain has not set it up. Your system administrator can do that.',
   )}
@@ -105,7 +102,7 @@ export const NumberSearch = ({ label, value, choose }) => html`<input
 />`
 
 export function ProvidersLink() {
-  const name = t('设置 › 短信与支付', 'Settings › Providers')
+  const name = t('设置 › 收款与短信', 'Settings › Payments and SMS')
   return may('books') ? html`<a class="inline" href="#/providers">${name}</a>` : name
 }
 

@@ -77,6 +77,9 @@ const Computing = () => html`<p class="note" role="status">
 export const More = ({ words = t('加载更多', 'Load more'), show }) =>
   html`<p class="more"><button type="button" class="link save" onClick=${show}>${words}</button></p>`
 
+/* For a `Page` whose parts load their own data. */
+export const NO_DATA = { data: {} }
+
 /* Slots: default(data), actions(data), and filters(data), which also shows without data. `of` is what load()
  * returned. A page that has its own heading gives `crumbs` in place of `title`. `asOf(data)` gives the heading's
  * time, if that is not the time of the response. */

@@ -8,7 +8,7 @@ import { mistake, openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { storeName } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
-import { Page } from '../parts/page.js'
+import { NO_DATA, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { Choice } from '../reports/filters.js'
@@ -17,7 +17,6 @@ import { may } from '../session.js'
 import { checkMerchant, checkTitle } from './merchant-check.js'
 import {
   MINOR,
-  NO_DATA,
   NumberSearch,
   accountColumn,
   change,

@@ -3,7 +3,6 @@ import { html } from '../libraries.js'
 import { t, word } from '../language.js'
 import {
   MINOR,
-  NO_DATA,
   NumberSearch,
   accountLink,
   column,
@@ -22,7 +21,7 @@ import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { storeName, userName } from '../parts/names.js'
 import { notify, notifyWarning } from '../parts/notify.js'
-import { Page } from '../parts/page.js'
+import { NO_DATA, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { unfinishedProposals } from '../parts/permits.js'
 import { Proposal } from '../parts/proposal.js'

@@ -17,7 +17,7 @@ const NOTICE_DAYS = ['5', '6', '7', '8', '9', '10', '11', '12']
 
 /* The page that supplies a need, and the right to see it. */
 const PAGES = {
-  plan: ['/offers', 'rules'],
+  plan: ['/packages', 'rules'],
   member_page: ['/providers', 'books'],
   wechat_pay: ['/providers', 'books'],
   alipay: ['/providers', 'books'],

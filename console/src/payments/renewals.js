@@ -4,7 +4,7 @@ import { nameIn, t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { local, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
-import { Page } from '../parts/page.js'
+import { NO_DATA, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { Choice } from '../reports/filters.js'
 import { go, route } from '../route.js'
@@ -12,7 +12,6 @@ import { may } from '../session.js'
 import { stateColumn } from '../marketing/messages.js'
 import {
   MINOR,
-  NO_DATA,
   accountColumn,
   change,
   column,

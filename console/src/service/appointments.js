@@ -161,6 +161,7 @@ export const Appointments = {
         ${may('cards') && html`<${Day} label=${t('日期', 'Day')} value=${day} choose=${one => choose({ day: one })} />`}
       </div>`
       const parts = () => html`
+        ${!store && html`<p class="card nothing">${t('请先在“门店”中添加门店。', 'First add a store under Stores.')}</p>`}
         ${store && may('cards') && html`<${DayList} key=${store + day + saves.value} store=${store} day=${day} />`}
         ${store && may('rules') && html`<${Setup} key=${store} store=${store} saved=${() => saves.value++} />`}
         ${store && may('stores') && html`<${Receptions} key=${'devices ' + store} store=${store} />`}

@@ -23,9 +23,9 @@ const Poster = ({ poster, brand, canRegister }) => html`<article class="poster" 
 
 const notServed = () =>
   t(
-    '会员中心尚未开通。它需要一个域名和发送验证码的短信服务，请运维人员按本页的使用指南开通。',
-    'The member’s page is not set up. It needs a domain, and an SMS provider for its codes. ' +
-      'This page’s guide has the steps for your system administrator.',
+    '会员中心尚未开通。请在“设置 › 收款与短信”中设置短信和会员中心；它还需要运维人员提供一个域名。',
+    'The member’s page is not set up. Set up SMS and the page under Settings › Payments and SMS. ' +
+      'It also needs a domain from your system administrator.',
   )
 
 const noStores = () => t('还没有已入网的门店。', 'No store has enrolled yet.')
@@ -64,10 +64,7 @@ const printLabel = ({ items, next }) =>
 const List = ({ items, brand, can_register: canRegister, next, more }) => html`
   <p class="note">
     ${advice(canRegister)}${' '}
-    ${t(
-      '店名、地址和电话在“设置 › 门店与区域”中修改。',
-      'Names, addresses and phone numbers are set under Settings › Stores and regions.',
-    )}
+    ${t('店名、地址和电话在“门店”中修改。', 'Names, addresses and phone numbers are set under Stores.')}
   </p>
   <div class="posters">
     ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister }} />`)}

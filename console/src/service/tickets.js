@@ -5,23 +5,13 @@ import { local, percent } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { State } from '../parts/marks.js'
 import { storeName, userName } from '../parts/names.js'
-import { Page } from '../parts/page.js'
+import { NO_DATA, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { Choice, StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may, user } from '../session.js'
-import {
-  MINOR,
-  NO_DATA,
-  accountColumn,
-  change,
-  column,
-  loadList,
-  openCrmForm,
-  section,
-  withoutEmpty,
-} from '../parts/crm.js'
+import { MINOR, accountColumn, change, column, loadList, openCrmForm, section, withoutEmpty } from '../parts/crm.js'
 
 const LATE_MS = 48 * 3_600_000
 
@@ -62,7 +52,7 @@ const Conversation = ({ of: ticket }) => html`<div class="free-text">
 
 function TicketState({ of: ticket }) {
   const isLate = ticket.state === 'open' && Date.now() - Date.parse(ticket.waits_since) > LATE_MS
-  const look = { open: isLate ? 'warning' : 'open', answered: 'online', closed: 'resolved' }[ticket.state]
+  const look = { open: isLate ? 'late' : 'open', answered: 'online', closed: 'resolved' }[ticket.state]
   const notes = [isLate && t('超过 48 小时', 'over 48 hours'), ticket.owner && userName(ticket.owner)]
   return html`<span>
     <${State} of=${look} as=${word('ticket_state', ticket.state)} />
@@ -193,4 +183,11 @@ export function Tickets() {
     ${section(t('工单', 'Tickets'), [], list)}
   `
   return html`<${Page} title=${t('会员反馈', 'Feedback')} of=${NO_DATA}>${{ default: content }}<//>`
+}
+
+/* The tickets that wait for a reply, under To do. */
+export function Complaints() {
+  const content = () => html`<section class="card crm"><${TicketList} filters=${{ state: 'open' }} /></section>`
+  const actions = () => html`<a href="#/tickets">${t('全部反馈', 'All feedback')}</a>`
+  return html`<${Page} title=${t('投诉与反馈', 'Complaints')} of=${NO_DATA}>${{ default: content, actions }}<//>`
 }
