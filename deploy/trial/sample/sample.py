@@ -210,12 +210,16 @@ class SampleChain(FakeTimeChain):
                 raise
 
     def _begin_today(self):
-        """Each store sells something now, so that Today shows figures even just after midnight."""
+        """Each store sells something now, and a member joins, so that Today shows figures even just after midnight."""
         for code, till in self.trade.tills.items():
             till.set_time(sample_trade.now())
             till.close_days()
             with self._some_refusals():
                 self.trade.serve_somebody(code, self.trade.prng("today", code))
+        newest = self.trade.members[-1]
+        if "account" not in newest:
+            with self._some_refusals():
+                self.trade.serve(sample_trade.Visit(sample_trade.now(), newest["home"], newest, "today"))
 
 
 def start_tills(chain):

@@ -54,6 +54,7 @@ def new_state(seed, first_day, days, n_members, weeks=0):
     n_imported = int(n_members * IMPORTED_SHARE)
     members = [new_member(prng, i + 1, -1 if i < n_imported else prng.randrange(days)) for i in range(n_members)]
     members[0].update(frequency=14, prepays=True, home=STORES[0].code, balance=18600, consents=True)
+    members[-1]["joins"] = days  # today
     for member in members[1:]:
         if prng.random() < LEAVING_SHARE:  # `leaves` is the number of the last day on which they may come
             first = -7 * weeks if member["joins"] < 0 else member["joins"]
