@@ -95,15 +95,10 @@ class Catalog(ConsoleCase):
         self.page.click("Add an article")
         self.page.type("SKU, line 20001", "N")
         self.page.type("Name, line 20001", 'a, "b"')
-        self.page.choose("Cash rounding", "Down to ¥1")
-        self.page.type("Order discount without approval", "2.5")
         self.page.see('Name a, "b"', ".changes .added")
         self.page.settle()
         self.page.look("offers-catalog")
-        self.assertEqual(self.page.texts(".changes .changed .rule-label"),
-                         ["Article number 9000 A9000", "Counter"])
-        self.page.see("Cash rounding: Down to ¥1", ".changes")
-        self.page.see("Order discount without approval: ¥2.50", ".changes")
+        self.assertEqual(self.page.texts(".changes .changed .rule-label"), ["Article number 9000 A9000"])
         self.page.click("Submit…")
         self.page.submit()
 
@@ -111,4 +106,3 @@ class Catalog(ConsoleCase):
         self.assertEqual((len(articles), articles["A5"]["name"], articles["A9000"]["price"],
                           articles["A9000"]["on_sale"], articles["N"]),
                          (20000, "茉莉花茶", 710, False, {"sku": "N", "name": 'a, "b"'}))
-        self.assertEqual(self.chain.till("0101", "GET", "/v1/catalog")[2]["cash_unit"], 100)

@@ -149,7 +149,7 @@ class Changes(ConsoleCase):
         page.submit()
         self.open("approver1", "/articles")
         page.click("查看", "a[href*=proposal]")
-        page.see("面包 · 新售价 （空） → ¥13", ".change-list")
+        page.see("面包 · 新售价 ¥13", ".change-list")
         page.look("changes-proposal")
         page.click("Approve and roll out…")
         page.submit()

@@ -184,13 +184,26 @@ class CrmActions(RolesCase):
         self.page.see("Ended 1")
         self.assertEqual([coupon["in_force"] for coupon in self.call("GET coupons")["items"]], [True])
 
+    def test_a_holiday_greeting_starts_from_its_example(self):
+        self.enter_in_english()
+        self.page.move("/campaigns?example=holiday")
+        self.click("Preview")
+        self.page.see("First click “Add it from the example”", ".note.danger")
+        self.click("Add it from the example")
+        self.save(sms_template="SMS_7")
+        self.click("Preview")
+
+        self.page.see("节日快乐", ".change-form")
+        self.click("Cancel", ".change-form button")
+        self.assertEqual(self.call("GET crm/templates/happy-holidays")["parameters"], {"name": 6})
+
     def test_the_merchant_check_leads_to_the_providers_if_there_is_no_merchant(self):
         self.run_script("""const { checkMerchant } = await pageModule('merchantCheck')
             window.fetch = async (url, ...more) =>
                 String(url).endsWith('/crm/settings') ? Response.json({ items: [] }) : real(url, ...more)
             await checkMerchant()""")
 
-        self.click("Settings › Providers", ".change-result a")
+        self.click("Settings › Payments and SMS", ".change-result a")
 
         self.page.see("Add a merchant", "main")
 

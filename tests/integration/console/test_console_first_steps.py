@@ -59,7 +59,7 @@ class FirstSteps(NewChainCase):
             return [self.ask("approver1", "GET first-steps")[1]["done"][key] for key in ("staff", "members", "sale")]
         before = done()
 
-        self.chain.tribctl("staff", "add", "0101", "7", "--name", "小林", "--rights", "sell", "--reason", "new")
+        self.chain.tribctl("staff", "add", "0101", "7", "--name", "小林", "--rights", "all", "--reason", "new")
         self.till("0101", "cards", card_no="6001")
         self.till("0101", "sales", card_no="6001", order_no="S1", amount=100, tenders=[{"type": "cash", "amount": 100}])
 

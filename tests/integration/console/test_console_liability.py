@@ -1,5 +1,6 @@
 """The console's figures and files agree with SQL queries, on the start of a real purchase history."""
 
+import itertools
 import os
 import unittest
 
@@ -41,17 +42,21 @@ class History(ConsoleCase):
             "SELECT s.store, coalesce(sales, 0), 0, coalesce(top_ups, 0), coalesce(refunds, 0) FROM book.store_status s"
             f" LEFT JOIN book.day d ON d.store = s.store AND business_day = '{day}' ORDER BY 1")]
         totals = [sum(store_row[i] for store_row in stores) for i in range(1, 5)]
-        self.assertEqual(list(self.page.metrics().values()),
-                         [*map(yuan, (totals[0], *totals[2:], sum(self.liability("true")[0])))])
-        self.assertEqual([row[2:] for row in self.page.rows()],
-                         [list(map(yuan, store_row[1:])) for store_row in stores])
-        self.assertEqual(self.page.texts("tfoot td")[2:], list(map(yuan, totals)))
-        bars = [yuan(fen) for fen in self.page.js(
-            "return echarts.getInstanceByDom(document.querySelector('.plot')).getOption().series[0].data")]
-        self.assertEqual([bar for bar in bars if bar != yuan(0)], [yuan(fen) for fen, in self.chain.sql(
+        ranked = sorted(stores, key=lambda row: -row[1])
+        self.page.click("Show all 12 rows")
+        self.assertEqual([self.page.metrics()[name] for name in ("Sales", "Top-ups")],
+                         [yuan(totals[0]), yuan(totals[2])])
+        self.page.see(f"Refunds today: {yuan(totals[3])}", ".metrics")
+        self.page.see(f"Liability {yuan(sum(self.liability('true')[0]))}", ".metrics")
+        self.assertEqual([(row[1], row[3]) for row in self.page.rows()],
+                         [(yuan(row[1]), yuan(row[3])) for row in ranked])
+        line = self.page.js(
+            "return echarts.getInstanceByDom(document.querySelector('.plot')).getOption().series[0].data")
+        hours = self.chain.sql(
             f"SELECT sum(amount) FROM book.journal_entry WHERE kind = 'sale' AND business_day = '{day}'"
-            " GROUP BY date_trunc('hour', at) ORDER BY date_trunc('hour', at)")])
-        self.assertEqual([[row[0], *map(int, row[3:])] for row in self.page.saved()], stores)
+            " GROUP BY date_trunc('hour', at) ORDER BY date_trunc('hour', at)")
+        self.assertEqual(sorted(set(filter(None, line))), list(itertools.accumulate(int(fen) for fen, in hours)))
+        self.assertEqual([[row[0], *map(int, row[3:-1])] for row in self.page.saved()], ranked)
 
     def test_each_figure_of_liability_and_its_files(self):
         self.visit("finance1", "/liability")

@@ -7,6 +7,7 @@ from harness import Chain, wait_until
 from rule_changes import Rules
 from tier_rules import publish
 
+NEW = ".page-actions .el-button--primary"
 RULES = {"name": "bakery", "account_types": [{"name": "default"}],
          "top_ups": [{"id": "r1", "name": "充500送50", "steps": [{"paid": 50000, "bonus": 5000}], "expires_days": 365}],
          "tiers": [{"id": "gold", "name": "金卡"}]}
@@ -25,8 +26,9 @@ class Offers(ConsoleCase):
         self.page.speak("zh")
         self.addCleanup(self.page.speak, "en")
 
-    def begin(self, kind):
-        self.page.click("新建优惠")
+    def begin(self, kind, address="/offers"):
+        self.page.move(address)
+        self.page.click(None, NEW)
         self.page.click(kind)
         self.page.see("名称", ".rule-form")
 
@@ -141,8 +143,7 @@ class Offers(ConsoleCase):
         page = self.page
         gold = {"id": "gold", "name": "金卡", "reach": {"top_up": 90000}}
         self.version = publish(self.chain, {**RULES, "tiers": [gold]})
-        page.move("/offers")
-        self.begin("按充值升级")
+        self.begin("按充值升级", "/tiers")
         page.type("名称", "银卡")
         page.type("门槛", "３００")
         page.click("保存")
@@ -175,10 +176,10 @@ class Offers(ConsoleCase):
 
     def test_two_tiers_cannot_have_one_name(self):
         page = self.page
-        self.begin("按充值升级")
+        self.begin("按充值升级", "/tiers")
         self.submit()
         self.version += 1
-        self.begin("按消费升级")
+        self.begin("按消费升级", "/tiers")
         page.type("名称", "金卡")
 
         page.see("名称", ".text-field .mistake")
@@ -189,12 +190,16 @@ class Offers(ConsoleCase):
 
     def test_each_kind_has_a_form_whose_first_values_are_sound(self):
         page = self.page
-        page.click("新建优惠")
-        kinds = wait_until(lambda: page.texts(".offer-kinds button"))
-        page.move("/offers")
+        kinds = []
+        for address in ("/offers", "/tiers", "/packages"):
+            page.move(address)
+            page.click(None, NEW)
+            kinds += [(address, kind) for kind in wait_until(lambda: page.texts(".offer-kinds button"))
+                      if kind not in ("价目表", "每件特价")]  # these need a file or an article
 
-        for kind in (kind for kind in kinds if kind not in ("价目表", "每件特价")):  # these need a file or an article
-            page.click("新建优惠")
+        for address, kind in kinds:
+            page.move(address)
+            page.click(None, NEW)
             page.click(kind, ".offer-kinds button")
             page.see("保存", ".page-actions")
             page.settle()
@@ -212,7 +217,9 @@ class Offers(ConsoleCase):
     def test_the_page_s_guide_opens_beside_it_with_its_pictures_and_links(self):
         page = self.page
 
-        page.click("使用指南")
+        page.click("帮助")
+        page.see("新建优惠", ".guide ol")
+        page.click("查看完整指南")
         page.see("规则：一张小票应付多少", ".guide h2")
         wait_until(lambda: page.js("return document.querySelector('.guide img').naturalWidth"), what="its picture")
         page.click("另一个人", ".guide button")

@@ -155,7 +155,7 @@ class Pages(ConsoleCase):
         self.page.look("offers-rollout")
         self.assertIn("Spend ¥100", self.page.look_printed("offers"))
         self.assertEqual(self.till("0101", "quotes", card_no="60101", lines=LINES)["payable"], 10010)
-        self.page.click("All versions")
+        self.page.move("/versions")
         self.page.see("author1 / approver1", ".versions")
         self.assertEqual([[row[0], row[-1]] for row in self.page.saved(".versions")], self.chain.sql(
             "SELECT version, count(store) FROM trib.rule_set LEFT JOIN book.store_status ON rules_version = version"
@@ -178,7 +178,7 @@ class Pages(ConsoleCase):
             enter("Submit")
 
         self.visit("author1", "/offers")
-        page.go("/offers?history=1")  # so that the focus begins at the top
+        page.go("/versions")  # so that the focus begins at the top
         enter("1")
         page.see("Version 1", "h1")
         enter("Copy and edit")
@@ -195,7 +195,7 @@ class Pages(ConsoleCase):
         proposal = self.ask("author1", "POST rules", {"rules": file, "reason": "Nothing off"})[1]["id"]
         for verb in ("approve", "reject"):
             self.refuse(["finance1", "support1", "region1"], f"POST proposals/{proposal}/{verb}", {})
-        self.visit("approver1", "/offers?history=1")
+        self.visit("approver1", "/versions")
         enter("Nothing off")
         page.see("plain", "h1")
         enter("Reject…")
@@ -211,7 +211,7 @@ class Pages(ConsoleCase):
         page.type("Name of the version", "kept")
         page.type("Quantity", "some")
         page.see("Line 1 · Quantity: must be a number above 0", ".receipt")
-        page.click("Approvals")
+        page.click(None, ".inbox")
         page.click("Keep editing")
         wait_until(lambda: not page.texts(".el-message-box"))
         page.settle()
@@ -355,15 +355,15 @@ class Pages(ConsoleCase):
             self.page.refresh()
             return words in self.page.text()
         wait_until(lambda: shows("waiting to upload: 1."))
-        self.assertEqual(self.page.texts("nav a"), ["Today", "Stores"])
+        self.assertEqual(self.page.texts("nav a"), ["Home", "Stores"])
         self.assertEqual(self.page.metrics(), {"Sales": yuan(before + 4321 + self.sold_today("0202")),
                                                "Top-ups": "¥1,400.00", "Refunded at tills": "¥0.00",
                                                "Liability": "Unknown"})
-        self.assertEqual(self.page.rows()[0], ["0201Wulinmen", "●Online", yuan(before + 4321), "¥600.00", "¥0.00"])
+        self.assertEqual(self.row_of("Wulinmen"), ["Wulinmen", yuan(before + 4321), "¥600.00", "¥0.00"])
         self.page.look("region-offline-relay")
         self.page.sign_in("region2")
         wait_until(lambda: shows("0 of 2 stores are up to date"), bound=120, every=0.25)
-        self.assertEqual(self.page.rows()[0][2], f"≥ {yuan(before)}")
+        self.assertEqual(self.row_of("Wulinmen")[1], f"≥ {yuan(before)}")
         self.page.look("region-offline-hq")
         self.assertEqual(self.page.texts(".tasks b"), ["The relay of Region 2 is offline; stores affected: 2"])
         self.assertEqual([self.page.text(".page > .note").count(name) for name in ("Region 2", "Wulinmen")], [1, 0])
@@ -371,6 +371,9 @@ class Pages(ConsoleCase):
         self.page.see("check the relay", ".page > .note.danger")
         self.assertNotIn("Call the store", self.page.text())
         self.page.look("relay-offline")
+
+    def row_of(self, store):
+        return next(row for row in self.page.rows() if row[0].startswith(store))
 
     def test_without_hq_a_manager_signs_in_at_their_relay(self):
         relay, sold = self.chain.relay(1), self.sold_today("0102")
@@ -382,10 +385,9 @@ class Pages(ConsoleCase):
         self.assertEqual([(c["secure"], c["httpOnly"]) for c in self.page.driver.get_cookies()], [(True, True)])
         wait_until(lambda: self.page.refresh() or "1 of 2 stores are up to date" in self.page.text())
         self.page.see("HQ has been unreachable")
-        self.assertEqual(self.page.rows()[1],
-                         ["0102Jing’an Temple", "▲Offline", f"≥ {yuan(sold)}", "≥ ¥400.00", "Unknown"])
-        self.assertEqual((self.page.metrics()["Refunded at tills"], self.page.texts("tfoot td")[-1]),
-                         ("Unknown", "Unknown"))
+        self.assertEqual(self.row_of("Jing’an"),
+                         ["Jing’an Temple\n▲Offline", f"≥ {yuan(sold)}", "≥ ¥400.00", "Unknown"])
+        self.assertEqual(self.page.metrics()["Refunded at tills"], "Unknown")
         self.page.look("region-hq-killed", phone=True)
         self.page.js("document.querySelector('.tasks a').click()")
         self.page.see("See HQ’s console", ".el-drawer")

@@ -172,7 +172,7 @@ class Reports(ConsoleCase):
             self.page.look(f"report-{name}-phone", phone=True)
 
         self.visit("author1", "/reports/promotions")
-        self.assertEqual((self.page.text("h1"), self.page.texts(".failure, .tabs a")),
+        self.assertEqual((self.page.text("h1"), self.page.texts(".failure, .menu .sections a")),
                          ("Promotions", ["Promotions", "Sales by article"]))
 
 

@@ -102,9 +102,9 @@ ACTIONS = {
     "set_vat_rate": Action(BOOKS, "POST vat-rates"),
 
     "publish_rules": Action(RULES, "POST rule-trials, POST rule-drafts, POST rules"),
-    "change_footer": Action(RULES, "POST rule-trials, POST rule-changes"),
+    "change_footer": Action(RULES, "POST rule-changes"),
     "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
-    "download_catalog": Action(SEES_RULES, files={"catalog.xlsx": "SKU,Name,Category|编码,名称,类别"}),
+    "download_catalog": Action(SEES_RULES, files={"catalog.xlsx": "SKU,Name,Category|编码,名称,分类"}),
     "import_catalog": Action(RULES, "POST catalog-files, POST rule-parts, POST rule-changes"),
     "add_article": Action(RULES, "POST rule-changes, POST article-details, POST article-lookups,"
                                  " POST article-numbers"),
@@ -113,7 +113,7 @@ ACTIONS = {
     "approve_rules": Action(APPROVES, "POST proposals/*/approve"),
     "reject_rules": Action(APPROVES, "POST proposals/*/reject"),
     "download_rules": Action(SEES_RULES, files={"rules-": '"gold"'}),
-    "export_rule_versions": Action(SEES_RULES, page="/offers?history=1", files={"rules": "first"}),
+    "export_rule_versions": Action(SEES_RULES, page="/versions", files={"rules": "first"}),
     "export_offers": Action(SEES_RULES, page="/offers", files={"budgets": BOTH}),
     "estimate_rules": Action(SEES_RULES, "POST rule-trials", "/offers?version={version}",
                              {"roll-out": BOTH, "costs-by-rule": "¥100.* ¥1\\b", "costs-by-store": BOTH}),
@@ -174,7 +174,8 @@ ACTIONS = {
     "move_store": Action(APPROVES, "POST stores/*/move"),
     "remove_store": Action(APPROVES, "POST stores/*/remove"),
     "close_store": Action(APPROVES, "POST stores/*/close"),
-    "keep_staff": Action(APPROVES, "POST stores/*/staff, POST stores/*/staff/*/settings, POST stores/*/staff/*/code, "
+    "add_employee": Action(f"{APPROVES} regional_manager", "POST stores/*/staff"),
+    "keep_staff": Action(APPROVES, "POST stores/*/staff/*/settings, POST stores/*/staff/*/code, "
                                    "POST stores/*/staff/*/disable"),
     "replace_host": Action(APPROVES, "POST stores/*/replace"),
     "accept_host": Action(APPROVES, "POST stores/*/accept"),
@@ -185,7 +186,6 @@ ACTIONS = {
     "renew_relay_code": Action(APPROVES, "POST regions/*/enroll"),
     "rename_region": Action(APPROVES, "POST regions/*/settings"),
     "replace_relay": Action(APPROVES, "POST regions/*/replace"),
-    "export_store_settings": by_store(BOOKS, "/store-settings", "store-settings"),
     "set_quota": Action(BOOKS, "POST quotas"),
     "upgrade_ring": Action(BOOKS, "POST fleet/upgrade"),
     "move_hosts": Action(BOOKS, "POST fleet/move"),
@@ -381,7 +381,7 @@ class Actions(RolesCase):
 
     def find_card(self):
         self.open_account()
-        self.begin("/cards", "Phone, card, receipt or store", "input")
+        self.begin("/cards", "Search members, receipts, articles or pages", "input")
         self.page.press(self.card, Keys.ENTER)
         self.page.see(f"138****{self.card[-4:]}", ".identity")
 
@@ -595,7 +595,7 @@ class Actions(RolesCase):
     def publish_rules(self):
         name = f"rules {next(self.numbers)}"
         file = {**FIRST_RULES, "prices": [{"id": "listed", "tiers": ["gold"], "list": "gold.csv"}]}
-        self.begin("/offers?history=1", "New version")
+        self.begin("/versions", "New version")
         self.page.upload(None, self.write("gold.json", json.dumps(file)), self.write("gold.csv", "sku,price\ncake,500"))
         wait_until(lambda: self.page.texts("[data-rule=listed]"), what="the file's rules")
         self.type("Name of the version", name)
@@ -606,10 +606,9 @@ class Actions(RolesCase):
         self.assertEqual(self.newest_rules(), name)
 
     def change_footer(self):
-        self.begin("/articles", "Edit as a table")
+        self.offer("/receipts", "Submit for approval")
         self.type("Receipt footer", f"footer {next(self.numbers)}")
-        self.page.settle()
-        self.click("Submit…")
+        self.click("Submit for approval")
         self.submit()
         self.assertIn("version", self.approve())
 
@@ -970,7 +969,7 @@ class Actions(RolesCase):
 
     def change_store(self, button, **values):
         """Returns the store as it is then."""
-        self.begin(f"/store-settings?store={self.store}", button, ".el-drawer button")
+        self.begin(f"/stores?store={self.store}", button, ".el-drawer button")
         self.submit(**values)
         return self.get(f"stores/{self.store}")
 
@@ -978,21 +977,21 @@ class Actions(RolesCase):
         return self.get(f"stores/{self.store}/incarnations")["items"]
 
     def add_store(self):
-        self.begin("/store-settings", "Add store")
+        self.begin("/stores", "Add store")
         self.submit(code=self.new_code(), region=1, entity="E0101", name="湖滨店")
-        self.assertIn("trib-store enroll", self.finish("/store-settings"))
+        self.assertIn("trib-store enroll", self.finish("/stores"))
         added = self.get(f"stores/{self.store}")
         self.assertEqual((added["name"]["zh"], added["entity"]), ("湖滨店", "E0101"))
 
     def add_stores(self):
         first, second = self.new_code(), self.new_code()
-        self.begin("/store-settings", "Add a list")
+        self.begin("/stores", "Add a list")
         self.page.upload(self.words("List of stores (CSV)"), self.write("stores.csv", (
             f"store,region,entity,name,cutoff,manager\n{first},1,E0101,湖滨店,4:30,周敏\n{second},1,E0101,<b>西站店,,\n")))
         self.submit(days=30)
         self.assertIn("湖滨店", self.page.text(".listed-stores"))
         self.approve()
-        self.page.move("/store-settings")
+        self.page.move("/stores")
         self.click("Finish")
         self.submit()
         secrets = self.page.texts(".secret")
@@ -1008,7 +1007,7 @@ class Actions(RolesCase):
     def renew_store_code(self):
         old = self.register_store()["token"]
         before = self.change_store("New enrolment code")
-        self.assertRegex(self.finish("/store-settings"), f"trib-store enroll (?!{old})TRIB-STORE-")
+        self.assertRegex(self.finish("/stores"), f"trib-store enroll (?!{old})TRIB-STORE-")
         self.assertEqual(self.get(f"stores/{self.store}"), before)
 
     def edit_store(self):
@@ -1041,20 +1040,28 @@ class Actions(RolesCase):
                        " SELECT 'price_change', 'day', store, business_day, repeat('0', 30), incarnation, seq,"
                        " 1, 15000, 12000 FROM trib.entry WHERE order_no = 'S' ON CONFLICT DO NOTHING")
 
+    def add_employee(self):
+        number = str(next(self.numbers) + 700)
+        self.begin("/staff?store=0201", "Add employee")
+        self.submit(staff=number, name="李娜")
+        if self.role == "regional_manager":
+            self.approve()
+        self.assertIn(number, [employee["staff"] for employee in self.get("stores/0201/staff")["items"]])
+
     def keep_staff(self):
         def change(button, **values):
-            self.page.move(f"/store-settings?store={self.store}")
-            self.click(button, ".staff button")
+            self.page.move("/staff?store=0201")
+            self.click(button, ".staff button", row=number)
             self.submit(**values)
 
-        self.register_store()
-        self.change_store("Add employee", staff=12, name="李娜")
-        self.post(f"stores/{self.store}/staff/12/settings", self.user, rights=["manage"])
+        number = str(next(self.numbers) + 800)
+        self.post("stores/0201/staff", self.user, staff=number, name="李娜", rights=["manage"])
+        self.offer("/staff?store=0201", "Change", ".staff button")
         change("Change", name="王芳")
         change("Code")
-        self.assertRegex(self.finish("/store-settings"), "^[A-Z2-7]{12}$")
+        self.assertRegex(self.finish("/staff"), "^[A-Z2-7]{12}$")
         change("Disable")
-        employee, = self.get(f"stores/{self.store}/staff")["items"]
+        employee, = (row for row in self.get("stores/0201/staff")["items"] if row["staff"] == number)
         self.assertEqual((employee["name"], employee["rights"], employee["state"]), ("王芳", ["manage"], "disabled"))
 
     def revoke_host(self):
@@ -1063,7 +1070,7 @@ class Actions(RolesCase):
 
     def replace_host(self):
         self.change_store("Replace host", code=self.start_store())
-        self.assertIn("trib-store enroll", self.finish("/store-settings"))
+        self.assertIn("trib-store enroll", self.finish("/stores"))
         self.assertEqual(self.get(f"stores/{self.store}")["state"], "fenced")
 
     def accept_host(self):
@@ -1071,7 +1078,7 @@ class Actions(RolesCase):
         self.chain.sql("INSERT INTO trib.incarnation_request (store, incarnation, sign_key, host) SELECT store, 1,"
                        f" sha256(code::bytea), 'copy' FROM trib.store WHERE code = '{self.start_store()}'")
         self.approve(self.post(f"stores/{self.store}/accept", self.user, host="copy"))
-        self.begin("/store-settings", "Finish")
+        self.begin("/stores", "Finish")
         self.submit()
         self.assertEqual(self.get(f"stores/{self.store}")["state"], "fenced")
 
@@ -1101,33 +1108,33 @@ class Actions(RolesCase):
 
     def add_region(self):
         name = f"华南{next(self.numbers)}区"
-        self.begin("/store-settings", "Add region")
+        self.begin("/stores", "Add region")
         self.submit(name=name)
-        self.assertIn("trib-relay enroll", self.finish("/store-settings"))
+        self.assertIn("trib-relay enroll", self.finish("/stores"))
         self.assertIn(name, self.regions())
 
     def rename_region(self):
         name = self.register_region()
-        self.begin("/store-settings", "Rename", row=name)
+        self.begin("/stores", "Rename", row=name)
         self.submit(name=f"大{name}")
         self.assertIn(f"大{name}", self.regions())
 
     def renew_relay_code(self):
-        self.begin("/store-settings", "New enrolment code", row=self.register_region())
+        self.begin("/stores", "New enrolment code", row=self.register_region())
         self.submit()
-        self.assertIn("trib-relay enroll", self.finish("/store-settings"))
+        self.assertIn("trib-relay enroll", self.finish("/stores"))
 
     def replace_relay(self):
-        self.begin("/store-settings", "Replace relay")
+        self.begin("/stores", "Replace relay")
         self.submit()
-        self.assertIn("trib-relay enroll", self.finish("/store-settings"))
+        self.assertIn("trib-relay enroll", self.finish("/stores"))
 
     def set_quota(self):
         limit = 20000 + next(self.numbers)
         self.begin("/quotas?store=0201", None, ".quotas tr:first-child .row-opener")
         self.submit(amount=limit)
         self.approve()
-        quota = self.get("quotas?store=0201")["items"][0]
+        quota = next(row for row in self.get("quotas?store=0201")["items"] if row["quota"] == "queued")
         self.assertEqual(quota["limit"], limit * (100 if quota["unit"] == "fen" else 1))
 
     def targets(self):
@@ -1232,8 +1239,8 @@ class Actions(RolesCase):
         return self.permit("users", "admin", name=self.name, role=role, **more)["invitation"]
 
     def accept(self, invitation):
-        """Returns the user whom the invitation admits, if any."""
-        body = {"invitation": invitation, "password": self.password}
+        """Returns the user whom the invitation or its link admits, if any."""
+        body = {"invitation": invitation.rpartition("code=")[2], "password": self.password}
         return http(f"{self.chain.hq()['url']}/v1/invitation", "POST", None, body)[2]
 
     def change_user(self, button, **values):

@@ -13,15 +13,16 @@ from harness import BUILD, TOP, http, wait_until
 from hq_case import PASSWORD, WHY
 
 CONFIRM = "Type the store’s code to confirm"
-TABS = {"approver1": ["Stores and regions", "Import members", "Users", "Quotas", "Upgrades", "Providers", "Privacy",
-                      "Audit log", "Alerts", "Diagnostics"],
-        "finance1": ["Stores and regions", "Quotas", "Upgrades", "Privacy", "Alerts", "Diagnostics"],
-        "auditor": ["Users", "Quotas", "Upgrades", "Providers", "Privacy", "Audit log", "Alerts", "Diagnostics"],
-        "region1": ["Quotas"], "support1": [], "author1": []}
-# Signs in without loading the page again, which is slow, and returns the tabs of Settings.
+TABS = {"approver1": ["Users", "Providers", "Merchants", "Counter and receipts", "Privacy", "Alerts", "Quotas",
+                      "Audit log", "Versions of the rules", "Integrations", "Upgrades", "Diagnostics"],
+        "finance1": ["Merchants", "Privacy", "Alerts", "Quotas", "Upgrades", "Diagnostics"],
+        "region1": ["Quotas"], "support1": [], "author1": ["Counter and receipts", "Versions of the rules"]}
+TABS["auditor"] = TABS["approver1"]
+# Signs in without loading the page again, which is slow, and returns the pages of Settings.
 TABS_OF = """const [name, password, done] = arguments
 pageModule('session').then(session => session.signIn(name, password)).then(() => pageModule('menu'))
-  .then(menu => menu.visibleMenu().find(item => item.icon === 'settings')?.pages.map(page => page.title()) ?? [])
+  .then(menu => menu.visibleMenu().find(item => item.icon === 'settings')?.pages.slice(1) ?? [])
+  .then(pages => pages.map(page => page.title()))
   .then(done, done)"""
 
 
@@ -123,8 +124,7 @@ class Settings(ConsoleCase):
         self.till("0202", "cards", card_no="6001")
         self.till("0202", "top-ups", card_no="6001", order_no="T1", paid=5000, tender="cash")
         self.chain.wait_booked()
-        self.visit("approver1", "/store-settings")
-        self.assertEqual(page.texts(".tabs a"), TABS["approver1"])
+        self.visit("approver1", "/stores")
 
         page.click("Rename Region 1")
         page.type("Region name", "华东（上海）")
@@ -150,7 +150,7 @@ class Settings(ConsoleCase):
         added = self.get("stores/0301")
         self.assertEqual((added["name"]["zh"], added["phone"], added["entity"]), ("湖滨店", "021-6321 0000", "南溪（上海）"))
 
-        page.move("/store-settings?store=0202")
+        page.move("/stores?store=0202")
         page.click("Revoke host")
         page.see("the store’s newest host", ".change-form")
         page.type(CONFIRM, "0202")
@@ -161,13 +161,13 @@ class Settings(ConsoleCase):
         page.click("Replace host")
         page.type(CONFIRM, "0202")
         page.submit()
-        page.move("/store-settings")
+        page.move("/stores")
         self.assertIn("trib-store enroll", self.finish())
 
     def test_the_administrator_manages_users_and_the_log_says_so(self):
         page = self.page
         self.sign_in_as_admin()
-        self.assertEqual(page.texts(".tabs a"), ["Users", "Audit log", "Alerts", "Diagnostics"])
+        self.assertEqual(page.texts(".menu .item"), ["Settings"])
 
         page.click("Add user")
         page.see("This needs approval", ".change-form")
@@ -178,7 +178,7 @@ class Settings(ConsoleCase):
         self.assertIsNone(self.user("王芳"))
         page.see("Add user 王芳: regional manager (Region 2)", ".decision")
         self.look("users")
-        invitation = self.finish("invitation-secret")
+        invitation = self.finish("invitation-secret").partition("/#/invitation?code=")[2]
         accepted = http(f"{self.chain.hq()['url']}/v1/invitation", "POST", None,
                         {"invitation": invitation, "password": PASSWORD})[2]
         self.assertEqual((accepted["name"], accepted["regions"]), ("王芳", [2]))
@@ -196,6 +196,7 @@ class Settings(ConsoleCase):
         kept += str(page.driver.get_cookies())
         self.assertEqual([secret for secret in (self.tokens["admin"], invitation) if secret in kept], [])
 
+        page.click("Settings")
         page.click("Audit log")
         page.choose("User", "Administrator")
         wait_until(lambda: page.js("return location.hash") != "#/log", what="the filter")
@@ -206,6 +207,7 @@ class Settings(ConsoleCase):
                                     "new in the north"))
         self.assertNotIn("/v1/", page.text("main"))
         self.look("audit-log")
+        page.click("Settings")
         page.click("Diagnostics")
         page.see("PostgreSQL", ".doctor")
         self.look("diagnostics")
@@ -222,7 +224,8 @@ class Settings(ConsoleCase):
         page.submit()
         page.see(f"{role.lower()} ({', '.join(choices)})", ".decision")
         http(f"{self.chain.hq()['url']}/v1/invitation", "POST", None,
-             {"invitation": self.finish(), "password": self.chain.state["console"]["users"][0]["password"]})
+             {"invitation": self.finish().partition("=")[2],
+              "password": self.chain.state["console"]["users"][0]["password"]})
 
     def test_a_store_manager_and_a_franchisee_are_added_and_have_their_pages(self):
         page = self.page
@@ -232,7 +235,7 @@ class Settings(ConsoleCase):
         self.assertEqual((self.user("dian")["store_codes"], self.user("meng")["entity"]), (["0101"], "default"))
 
         page.sign_in("dian")
-        page.click("Offers")
+        page.click("Marketing")
         page.see("Running", ".offers")
         page.click("Finance")
         page.see("Shifts", ".tabs")
@@ -255,9 +258,11 @@ class Settings(ConsoleCase):
     def test_today_shows_the_doctor_s_findings_and_alerts_shows_a_failed_delivery(self):
         page, hq = self.page, self.chain.hq()
         self.visit("finance1", "/today")
+        page.see("System warnings", ".tasks")
+        self.look("today-findings")
+        page.click(None, ".tasks a[href$=doctor]")
         page.see("nobody gets a message when something fails", ".doctor")
         page.see("backup", ".doctor")
-        self.look("today-findings")
 
         page.move("/alerts")
         page.click("Add a recipient")
@@ -305,7 +310,7 @@ class StolenRelay(ConsoleCase):
 
     def test_the_form_of_a_new_relay_shuts_a_stolen_one_out(self):
         page = self.page
-        self.visit("approver1", "/store-settings")
+        self.visit("approver1", "/stores")
         page.click("Replace relay")
 
         page.choose("The old relay", "Is stolen or untrusted")

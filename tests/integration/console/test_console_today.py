@@ -5,7 +5,7 @@ import zoneinfo
 
 import pytest
 
-from console_case import DESKTOP, FINANCE, PHONE, ConsoleCase, yuan
+from console_case import DESKTOP, EVERYTHING, PHONE, ConsoleCase, yuan
 from harness import http, wait_until
 from incarnations_case import REASON
 
@@ -50,17 +50,19 @@ class Today(ConsoleCase):
     def expect_figures(self, stores):
         def day(column):
             return yuan(self.number(f"SELECT sum({column}) FROM book.day WHERE store LIKE '{stores}'"))
-        self.assertEqual(self.page.metrics(), {
-            "Sales": day("sales"), "Top-ups": day("top_ups"), "Refunds": day("refunds"),
-            "Liability": yuan(self.number("SELECT sum(principal + bonus) FROM book.liability"
-                                                  f" WHERE issuer LIKE '{stores}'"))})
+        liability = self.number(f"SELECT sum(principal + bonus) FROM book.liability WHERE issuer LIKE '{stores}'")
+        n = self.number(f"SELECT count(*) FROM book.day WHERE store LIKE '{stores}'")
+        self.assertEqual(self.page.metrics(), {"Sales": day("sales"), "Received": day("top_ups"), "Orders": str(3 * n),
+                                               "Top-ups": day("top_ups"), "New members": str(n)})
+        self.page.see(f"Refunds today: {day('refunds')}", ".metrics")
+        self.page.see(f"Liability {yuan(liability)}", ".metrics")
 
     @pytest.mark.quick
     def test_all_online_today_has_the_figures_of_the_books(self):
         self.visit("finance1", "/today")
         self.expect_figures("%")
-        self.assertEqual([row[2] for row in self.page.rows()], [yuan(fen) for fen, in self.chain.sql(
-            "SELECT sum(sales) FROM book.day GROUP BY store ORDER BY store")])
+        self.assertEqual([row[1] for row in self.page.rows()], [yuan(fen) for fen, in self.chain.sql(
+            "SELECT sum(sales) FROM book.day GROUP BY store ORDER BY 1 DESC")])
         self.page.look("today")
         self.page.look("today-phone", phone=True)
         self.assertNotIn("Sign out", self.page.look_printed("today"))
@@ -72,16 +74,15 @@ class Today(ConsoleCase):
         row = self.page.js("return [...document.querySelectorAll('.menu :is(a, button)')]"
                            ".filter(e => e.checkVisibility()).map(e => [e.innerText, e.getBoundingClientRect().top])")
 
-        for words in ("More", "Finance", "Liability", "More"):
+        for words in ("More", "Finance", "Reconciliation", "Shifts", "More"):
             self.page.click(words)
         self.page.keep("menu-phone.png")
         tabs = self.page.texts(".tabs a"), self.page.texts(".tabs [aria-current]")
         self.page.click("Settings")
 
-        self.assertEqual(row, [[words, row[0][1]] for words in (*FINANCE[:4], "More")])
-        self.assertEqual(tabs, (["Day close", "Shifts", "Bills", "Merchants", "Refunds", "Expenses", "Liability",
-                                 "Custody", "Settlement", "Vouchers", "Balances", "Books check"], ["Liability"]))
-        self.page.see("Stores and regions", "h1")
+        self.assertEqual(row, [[words, row[0][1]] for words in (*EVERYTHING[:4], "More")])
+        self.assertEqual(tabs, (["Day close", "Shifts", "Bills"], ["Shifts"]))
+        self.page.see("Settings", "h1")
         self.assertEqual(self.page.texts("#menu-rest.open"), [])
 
     def test_without_trib_crm_its_pages_say_so_and_a_card_s_page_has_none_of_its_parts(self):
@@ -138,10 +139,11 @@ class Today(ConsoleCase):
         self.page.see("Binjiang is offline", ".tasks")
         self.assertNotIn("relay", self.page.text())
         self.page.see("3 of 4 stores are up to date")
-        self.assertEqual(self.page.rows()[3][2:], ["≥ ¥222.03", "¥9,000.00", "≥ ¥800.00", "Unknown"])
-        self.page.see("+100.0% vs last week, excluding offline stores", ".metrics")
+        self.assertEqual(self.page.rows()[0][1:], ["≥ ¥222.03", "—", "≥ ¥800.00", "—"])
+        self.page.see("+100.0% vs last ", ".metrics")
+        self.page.see(", excluding offline stores", ".metrics")
         self.assertEqual(self.page.metrics()["Top-ups"], "≥ ¥2,000.00")
-        self.assertEqual(self.page.saved()[3][3:], ["≥22203", "900000", "≥80000", ""])
+        self.assertEqual(self.page.saved()[0][3:], ["≥22203", "900000", "≥80000", "", ""])
         self.page.look("store-offline")
         self.page.js("document.querySelector('.tasks a[href*=stores]').click()")
         self.page.see("check the router", ".el-drawer")
@@ -151,7 +153,7 @@ class Today(ConsoleCase):
         # The page says that all is well only after the store's first health report.
         wait_until(lambda: all(store["mode"] for store in self.ask("finance1", "GET stores")[1]["items"]))
         self.visit("finance1", "/stores")
-        self.assertEqual([[row[0], row[1], row[3], row[4], row[-1]] for row in self.page.saved()], [
+        self.assertEqual([[row[0], row[1], row[5], row[6], row[-1]] for row in self.page.saved()], [
             [store, NAMES[store][1], state.title(), *rest] for store, state, *rest in self.chain.sql(
                 "SELECT store, s.state, stored_seq - booked_seq, sales"
                 " FROM book.store_status s JOIN book.day USING (store) ORDER BY 1")])
@@ -175,7 +177,7 @@ class Today(ConsoleCase):
             self.addCleanup(self.name, store, *NAMES[store])
             self.name(store, name, name)
         self.visit("finance1", "/today")
-        self.assertEqual([row[0] for row in self.page.rows()[:2]], [f"0101{HOSTILE}", f"0102{LONG}"])
+        self.assertEqual([row[0] for row in self.page.rows()[2:]], [LONG, HOSTILE])
         self.assertEqual(self.page.js("return document.querySelectorAll('main script, main img').length"), 0)
         self.page.look("odd-names", phone=True)
 
@@ -188,7 +190,7 @@ class Today(ConsoleCase):
             self.page.see("Showing data as of")
             self.assertEqual(len(self.page.rows()), 2)
             self.page.look("hq-killed")
-            self.page.click("Today")
+            self.page.click("Home")
             self.page.see("The server cannot be reached", ".failure")
             self.page.look("error")
             self.page.click("Stores")

@@ -120,7 +120,7 @@ class RefundBySupport(ConsoleCase):
         self.visit("support1", "/approvals")
         page.js("window.clicks = 0; addEventListener('click', e => (clicks += e.isTrusted && e.detail > 0), true)")
 
-        page.click("Phone, card, receipt or store", "input")
+        page.click("Search members, receipts, articles or pages", "input")
         page.press(printed, Keys.ENTER)
         page.click("Refund onto the card")
         page.click("Reason", "textarea, input")
@@ -161,6 +161,6 @@ class RefundBySupport(ConsoleCase):
     def test_the_search_finds_a_store(self):
         self.visit("finance1", "/approvals")
 
-        self.page.type("Phone, card, receipt or store", "0101" + Keys.ENTER)
+        self.page.type("Search members, receipts, articles or pages", "0101" + Keys.ENTER)
 
         wait_until(lambda: self.page.js("return location.hash") == "#/stores?store=0101")

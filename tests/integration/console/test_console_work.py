@@ -86,7 +86,7 @@ class Work(ConsoleCase):
         self.page.js("document.activeElement.blur()")
         self.page.press("/")
         wait_until(lambda: self.page.js("return document.activeElement.closest('[role=search]')"), what="the search")
-        self.page.type("Phone, card, receipt or store", text + ENTER)
+        self.page.type("Search members, receipts, articles or pages", text + ENTER)
 
     def test_a_card_is_found_blocked_replaced_and_adjusted(self):
         page = self.page
@@ -110,10 +110,12 @@ class Work(ConsoleCase):
             self.assertEqual(self.number("SELECT count(*) FROM trib.action WHERE who = 'support1'"
                                          f" AND call LIKE '%/{self.account}/activities'"), looks + 1)
         self.assertEqual(page.metrics()["Balance"], "¥482.55")
-        self.assertEqual([(row[1], row[3], row[5]) for row in page.rows()], [
-            ("Refund", "Wulinmen", "+¥6.00"), ("Sale", "Wulinmen", "−¥123.45"),
-            ("Top-up", "People’s Square", "+¥600.00"),
-            ("Account opened", "People’s Square", "–")])
+        self.assertEqual([(row[1], row[0].split("\n")[1], row[3], row[5]) for row in page.rows()], [
+            ("Refund", "Wulinmen", "¥6.00", "+¥6.00"), ("Sale", "Wulinmen", "¥123.45", "−¥123.45"),
+            ("Top-up", "People’s Square", "¥500.00", "+¥600.00"),
+            ("Account opened", "People’s Square", "—", "–")])
+        self.assertEqual(page.js("return [...document.querySelectorAll('.table-scroll')]"
+                                 ".filter(table => table.scrollWidth > table.clientWidth).length"), 0)
 
         page.click("Cards")
         page.click("Block")
@@ -155,7 +157,7 @@ class Work(ConsoleCase):
         page.see("¥502.54", ".metrics")
         page.click("Transactions", ".member-tabs a")
         page.see("Adjusted", "tbody")
-        self.assertEqual([page.rows()[0][n] for n in (1, 3, 5)], ["Adjusted", "HQ", "+¥19.99"])
+        self.assertEqual([page.rows()[0][n].split("\n")[-1] for n in (0, 1, 5)], ["HQ", "Adjusted", "+¥19.99"])
 
         self.refuse(["author1", "region1"], f"GET accounts/{self.account}/activities")
         for call in ("cards/block", "cards/unblock", "cards/replace", f"accounts/{self.account}/adjust"):
@@ -216,7 +218,7 @@ class Work(ConsoleCase):
         page.click("Load more")
         wait_until(lambda: len(page.rows()) > 100)
         self.assertEqual(page.texts(".more"), [])
-        self.assertEqual(sorted([row[-3], row[-1]] for row in page.saved() if row[-3]), sorted(self.chain.sql(
+        self.assertEqual(sorted([row[-2], row[4]] for row in page.saved() if row[-2]), sorted(self.chain.sql(
             "SELECT order_no, amount FROM book.journal_entry WHERE store = '0101' AND order_no LIKE 'M%'")))
 
         page.click("Cards")
@@ -267,7 +269,7 @@ class Work(ConsoleCase):
         statement = f"/settlements?period={self.day[:7]}&store=0202"
         for address, words in ((f"/cards?account={self.account}", "王小明"), ("/days", "Binjiang"),
                                ("/exceptions", "Open"),
-                               ("/settlements?period=2020-01", "2020-01"), ("/offers?history=1", "bonuses"),
+                               ("/settlements?period=2020-01", "2020-01"), ("/versions", "bonuses"),
                                ("/offers?version=1", "Roll-out"),
                                ("/approvals", "Awaiting approval by another user"), (statement, "X3")):
             with self.subTest(address):

@@ -141,7 +141,7 @@ class FirstMonth(unittest.TestCase):
         self.read()
 
     def submit(self, reason="新店开业"):
-        self.page.type("原因", reason)
+        self.page.type(["原因", "备注"], reason)
         self.read()
         self.page.click("提交")
         self.page._until_done(lambda: not self.page.texts(".change-form"), "a form that is done")
@@ -206,7 +206,7 @@ class FirstMonth(unittest.TestCase):
     def add_store(self, code):
         """Returns the code of its manager."""
         page, (name, entity) = self.page, STORES[code]
-        self.open(OWNER, "/store-settings")
+        self.open(OWNER, "/stores")
         page.click("添加门店")
         page.type("门店编号", code)
         page.choose("区域", "区域 1")
@@ -215,9 +215,9 @@ class FirstMonth(unittest.TestCase):
         page.type("店名", name)
         self.submit()
         self.approve()
-        self.chain.connect_host(code, self.finish(OWNER, "/store-settings").split()[-1])
+        self.chain.connect_host(code, self.finish(OWNER, "/stores").split()[-1])
 
-        self.open(OWNER, f"/store-settings?store={code}")
+        self.open(OWNER, f"/staff?store={code}")
         page.click("添加员工")
         page.type("工号", "1")
         page.type("姓名", "王芳")
@@ -226,7 +226,7 @@ class FirstMonth(unittest.TestCase):
         page.click("店长码")
         self.submit()
         self.approve()
-        staff_code = self.finish(OWNER, "/store-settings")
+        staff_code = self.finish(OWNER, "/staff")
         assert self.chain.wait_settings(code)
         return staff_code
 
@@ -236,16 +236,17 @@ class FirstMonth(unittest.TestCase):
         page.click("批量编辑")
         for line, cells in enumerate(ARTICLES.values(), 2):
             page.click("添加商品")
-            for label, text in zip(("名称", "类别", "售价（元）", "条码"), cells):
+            for label, text in zip(("名称", "分类", "售价（元）", "条码"), cells):
                 page.type(f"{label}, 第 {line} 行", text)
         self.publish()
 
     def add_offers(self):
         """A plan needs its tier, so each is approved before the next."""
         page = self.page
-        for kind, *fields in (("充值送金额", "赠送金", "100"), ("满减", "优惠", "20"), ("付费或人工授予的等级",), ("月卡",)):
-            self.open(OWNER, "/offers")
-            page.click("新建优惠")
+        for address, kind, *fields in (("/offers", "充值送金额", "赠送金", "100"), ("/offers", "满减", "优惠", "20"),
+                                       ("/tiers", "付费或人工授予的等级"), ("/packages", "月卡")):
+            self.open(OWNER, address)
+            page.click(None, ".page-actions .el-button--primary")
             page.click(kind)
             if fields:
                 page.type(*fields)
@@ -283,6 +284,8 @@ class FirstMonth(unittest.TestCase):
     def set_sms_and_alipay_up(self):
         alipay = form_values(self.gateways, "alipay")
         own, theirs = ("".join(alipay[f"alipay_{key}_key"].splitlines()[1:-1]) for key in ("private", "public"))
+        self.open(OWNER, "/campaigns?example=holiday")
+        self.page.see("所选渠道尚未开通")
         self.open(OWNER, "/today")
         self.page.click("接入微信支付、支付宝和短信")
         self.set_provider_up("短信", {"密钥 ID": KEY_ID, "密钥": self.providers.secret, "短信签名": SIGN_NAME,

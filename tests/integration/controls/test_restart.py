@@ -713,7 +713,7 @@ class InTheConsole(ConsoleCase):
         chain.start(chain.hq())
 
         self.visit("support1", "/cards")
-        page.type("Phone, card, receipt or store", "60001234\n")
+        page.type("Search members, receipts, articles or pages", "60001234\n")
         page.click("Block")
         page.submit("lost")
 

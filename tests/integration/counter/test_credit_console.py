@@ -69,13 +69,11 @@ class Credit(ConsoleCase):
         self.assertEqual([row[1:] for row in changes],
                          [["0101", "剪发", "1", "10000", "8000", "-2000", f"2 {NAME}", "1 王芳"]])
 
-    def test_the_counter_s_settings_have_fields(self):
+    def test_the_table_of_articles_has_units_and_options(self):
         page = self.page
         self.visit("author1", "/articles")
         page.click("Edit as a table")
 
-        page.type("Receipt footer", "See you")
-        page.type("Scale labels", "21iiiiiaaaaac, 22IIIIIWWWWWC")
         page.type("Unit, line 2", "次")
         page.driver.find_element("css selector", ".cell-option_for option[value=hair]").click()
         page.settle()
@@ -83,7 +81,7 @@ class Credit(ConsoleCase):
         page.click("Submit…")
         page.submit()
 
-        catalog = wait_until(lambda: "footer" in (found := self.chain.till("0101", "GET", "/v1/catalog")[2]) and found)
-        self.assertEqual(catalog["footer"], "See you")
-        self.assertEqual((catalog["scale_codes"], catalog["articles"][0]["unit"], catalog["articles"][0]["option_for"]),
-                         (["21IIIIIAAAAAC", "22IIIIIWWWWWC"], "次", ["hair"]))
+        def first_article():
+            return self.chain.till("0101", "GET", "/v1/catalog")[2]["articles"][0]
+        wait_until(lambda: first_article().get("unit") == "次")
+        self.assertEqual(first_article()["option_for"], ["hair"])

@@ -24,7 +24,7 @@ class WalkInsAtHq(ConsoleCase):
         wait_until(lambda: not self.chain.sql("TABLE book.report_backlog"))
 
         self.visit("finance1", "/today")
-        page.see("(1 walk-in, ¥20.00)", ".metrics")
+        page.see("Members make 26% of sales", ".metrics")
         page.look("walk-ins-today")
         page.move("/reports/sales")
         page.see("Walk-in", ".groups")
@@ -41,7 +41,7 @@ class WalkInsAtHq(ConsoleCase):
         chain, page = self.chain, self.page
         chain.tribctl("store", "set", "0101", "--name", "湖滨店", "--reason", "the form needs a name")
 
-        self.visit("approver1", "/store-settings?store=0101")
+        self.visit("approver1", "/stores?store=0101")
         page.click("Edit", ".store-actions button")
         page.choose("Top-ups and packages", "Forbidden")
         page.submit()

@@ -49,7 +49,7 @@ class ManyStores(ConsoleCase):
     def test_today_totals_all_stores(self):
         self.visit("approver1", "/today")
 
-        self.assertEqual((self.count_rows(), self.page.texts("tfoot td")[2]), (1000, "≥ ¥18.50"))
+        self.assertEqual((len(self.page.rows()), self.page.metrics()["Sales"]), (10, "≥ ¥18.50"))
         self.page.see(f"the first 1,000 of {COUNT + 2:,} stores", ".hint")
 
     def test_a_report_does_not_take_a_store_for_online_because_too_many_are_offline_to_name(self):
@@ -60,7 +60,7 @@ class ManyStores(ConsoleCase):
         self.page.see("≥ ¥18.50", "tbody")
 
     def test_a_link_opens_a_store_of_a_later_page_and_a_form_searches_for_its_successor(self):
-        self.visit("approver1", "/store-settings?store=0101")
+        self.visit("approver1", "/stores?store=0101")
         self.page.click("Close store", ".el-drawer button")
         self.page.type("Store that takes over its cards", "temple")
         self.page.click("0102 Temple", "[role=option]")

@@ -94,7 +94,7 @@ class InBrowser(RepositoryCase):
         command = self.issue()["install_command"]
         page = open_browser(self.chain, self.addCleanup)
         page.sign_in("approver1")
-        page.go("/store-settings")
+        page.go("/stores")
 
         page.click("Add store")
         page.type("Store code", "0777")

@@ -46,13 +46,10 @@ FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", 
          "--host-resolver-rules=MAP 127.1.* 127.0.0.1",  # more addresses of a chain, each with its own cookies
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1366, 800), (390, 800)
-FINANCE = ["Today", "Reports", "Transactions", "Members", "Stores", "Finance", "Exceptions", "Approvals", "Settings"]
-EVERYTHING = ["Today", "Reports", "Transactions", "Members", "Offers", "Articles", "CRM", "Stores", "Finance",
-              "Exceptions", "Approvals", "Settings"]
-MENUS = {"finance": FINANCE, "approver": EVERYTHING, "auditor": EVERYTHING,
-         "author": ["Reports", "Offers", "Articles", "CRM", "Approvals"],
-         "support": ["Members", "Transactions", "Approvals"],
-         "region": ["Today", "Reports", "Transactions", "Offers", "Stores", "Finance", "Settings"]}
+EVERYTHING = ["Home", "Orders", "Articles", "Members", "Marketing", "Stores", "Reports", "Finance", "Settings"]
+MENUS = {"finance": EVERYTHING, "approver": EVERYTHING, "auditor": EVERYTHING, "region": EVERYTHING,
+         "author": ["Orders", "Articles", "Members", "Marketing", "Reports", "Settings"],
+         "support": ["Orders", "Members", "Marketing"]}
 AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.filter(v =>
     ['serious', 'critical'].includes(v.impact))
@@ -340,7 +337,7 @@ class Browser:
 
     def submit(self, reason="checked by phone", refused=None):
         """Send the form that is open. It must close, or else say the words `refused`."""
-        self.type("Reason", reason)
+        self.type(["Reason", "Note"], reason)
         self.click("Submit")
         if refused:
             self.see(refused, ".change-form .note")
@@ -562,12 +559,12 @@ class ConsoleCase(unittest.TestCase):
     def visit(self, name, address):
         """Open a screen as that user. Signing in and loading the page cost time, so each user keeps a window."""
         if self.page.become(name):
-            self.assertEqual(self.page.texts(".menu a"), MENUS[name.rstrip("12")])
+            self.assertEqual(self.page.texts(".menu .item"), MENUS[name.rstrip("12")])
         self.page.move(address)
 
     def begin_draft(self):
         """As author1, open the editor with all rules of the newest version."""
-        self.visit("author1", "/offers?history=1")
+        self.visit("author1", "/versions")
         self.page.click("New version")
         self.page.see("No changes yet")
 
