@@ -235,7 +235,7 @@ LANGUAGE sql STABLE AS $$
 			'sales_count', coalesce(sum(count) FILTER (WHERE is_today AND kind = trib.kind_no('sale')), 0),
 			'sales_last_week',
 				coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = trib.kind_no('sale')), 0),
-			'new_members', (
+			'new_member_count', (
 				SELECT coalesce(sum(m.n1), 0)
 				FROM trib.store o
 				JOIN trib.report_sum m ON m.store = o.store AND m.day = trib.day_at(o, now())

@@ -934,7 +934,9 @@ CREATE OR REPLACE FUNCTION trib.day_details(r trib.report_request) RETURNS jsonb
 	SELECT jsonb_build_object(
 		'received', coalesce(sum(received), 0),
 		'average_order', round(sum(sales) / nullif(greatest(sum(orders - coalesce(check_ins, 0)), 0), 0)),
-		'new_members', (SELECT coalesce(sum(n1), 0) FROM parts, trib.report_groups(part, 'members', false)),
+		'new_member_count', (
+			SELECT coalesce(sum(n1), 0) FROM parts, trib.report_groups(part, 'members', false)
+		),
 		'best_sellers', (
 			SELECT coalesce(jsonb_agg(jsonb_build_object(
 				'sku', item, 'sku_name', trib.sold_name(item), 'qty', qty, 'net', net,

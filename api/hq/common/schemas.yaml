@@ -1198,7 +1198,7 @@ components:
         refunds: {type: integer}
         sales_count: {type: integer}
         sales_last_week: {type: integer}
-        new_members: {type: integer, description: A relay does not have it.}
+        new_member_count: {type: integer, description: A relay does not have it.}
 
     ListedStore:
       type: object

@@ -128,7 +128,7 @@ components:
             The money that came in for sales and top-ups, less refunds. This and the next three fields are as in the
             reports, and a relay does not have them.
         average_order: {type: [integer, 'null']}
-        new_members: {type: integer}
+        new_member_count: {type: integer}
         best_sellers:
           type: array
           description: The five articles with the largest sales, without options. Refunds are deducted.

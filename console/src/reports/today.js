@@ -60,7 +60,7 @@ function Metrics({ today }) {
     />
     <${Metric}
       title=${t('新会员', 'New members')}
-      value=${number(today.new_members)}
+      value=${number(today.new_member_count)}
       hint=${share !== false && t(`会员消费占 ${share}%`, `Members make ${share}% of sales`)}
     />
   </dl>`

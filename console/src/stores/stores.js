@@ -209,7 +209,7 @@ function rankedColumns(isRelay, versus) {
     title: t('新会员', 'New members'),
     kind: 'count',
     minor: true,
-    value: store => (isPartial(store) ? null : store.today.new_members),
+    value: store => (isPartial(store) ? null : store.today.new_member_count),
   }
   return [totalledInFile(sales), change, totalledInFile({ ...topUps, minor: true }, refunds), members]
 }
