@@ -262,7 +262,7 @@ class Approval(HqCase):
         previews = [self.tribctl("author", "crm", "preview", path) for path in paths]
 
         self.assertEqual([preview["campaign"] for preview in previews], [json.loads(p.read_bytes()) for p in paths])
-        self.assertEqual(len(paths), 9)
+        self.assertEqual(len(paths), 10)
 
     def test_the_approver_sees_audience_text_cost_and_the_smallest_effect(self):
         self.add_members(20001, 22000, "seen")
