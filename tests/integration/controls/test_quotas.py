@@ -238,7 +238,7 @@ class Console(ConsoleCase):
                                              for row in self.page.rows()])
         self.page.look("quotas")
         self.page.look("quotas-phone", phone=True)
-        self.page.click("Top-ups and store credit\neach store")
+        self.page.click("Top-ups and store credit\neach store · shows invented top-ups")
         self.page.type("Store code (optional)", "0101")
         self.page.type("Limit (yuan)", "1234.5")
         self.page.type("End date (optional, such as 2027-01-31)", "2099-01-31")
