@@ -119,7 +119,7 @@ static bool serve_ca(struct store *s, struct http_request *req)
 {
 	const char *pem = listeners_for_counter(&s->api->listeners)->ca.certificate;
 
-	if (pem == NULL || strcmp(http_path(req), "/ca.crt") != 0 ||
+	if (pem == NULL || strcmp(http_path(req), "/ca.crt") != 0 || http_is_public(req) ||
 	    strcmp(http_method(req), "GET") != 0)
 		return false;
 	http_reply_header(req, "Content-Type", "application/x-x509-ca-cert");
@@ -160,17 +160,38 @@ static bool needs_sound_journal(const struct route *r)
 	       r->who != WHO_PAIRED;
 }
 
+/* HS1 A stranger from the Internet gets the counter's files, and may only try to pair. */
+static bool is_stranger(const struct call *call, const struct route *r, bool has_token)
+{
+	return !has_token && http_is_public(call->http) && (r == NULL || r->handle != handle_pair);
+}
+
+static void note_caller(struct call *call)
+{
+	struct lane *l = &call->store->api->lanes.list[call->who.index];
+
+	counter_client_address(call, l->address);
+	l->called_ms = store_time_ms(call->store);
+}
+
 void routes_on_request(void *ctx, struct http_request *req)
 {
 	struct call call = { .store = ctx, .http = req };
 	const struct route *r;
 	bool has_token;
 
-	if (monitor_on_request(&call.store->api->monitor, req) || serve_file(call.store, req))
+	if ((!http_is_public(req) && monitor_on_request(&call.store->api->monitor, req)) ||
+	    serve_file(call.store, req))
 		return;
 	r = find_route(http_method(req), http_path(req), &call.match);
 	has_token = find_caller(call.store, req, &call.who);
 	http_set_known(req, has_token);
+	if (is_stranger(&call, r, has_token)) {
+		answer_error(call.store, req, CODE_UNAUTHORIZED, NULL, NULL);
+		return;
+	}
+	if (has_token && !call.who.is_admin)
+		note_caller(&call);
 	if (time_zone_name() != NULL)
 		http_reply_header(req, TIME_ZONE_HEADER, time_zone_name());
 	if (has_token && !lanes_take(&call.store->api->lanes, &call.who, clock_monotonic_ms())) {

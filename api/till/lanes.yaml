@@ -160,6 +160,10 @@ paths:
                             Whether it may close a business day before it ends, and refund more onto a card than a
                             top-up may bring.
                         prices: {enum: [till, chain]}
+                        last_address:
+                          type: string
+                          description: The IP address of its last call. Absent if the agent has started since.
+                        last_seen: {$ref: '#/components/schemas/Time'}
                         for: {enum: [counter, online], description: "Absent: the lane is a till's."}
               examples:
                 lanes:
@@ -232,7 +236,7 @@ components:
           minLength: 1
           maxLength: 12
           pattern: ^[!-~]+$
-          description: A pairing code of 8 characters, or a manager's code of 12; upper or lower case.
+          description: A host's code of 8 characters, or HQ's code of 12 for a manager or a till; upper or lower case.
         pin:
           $ref: '#/components/schemas/StaffPin'
           description: "With a manager's code: the manager's new PIN. The manager is then signed in."

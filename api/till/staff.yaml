@@ -172,6 +172,9 @@ components:
         allows_top_ups:
           type: boolean
           description: 'False: HQ has forbidden top-ups and the sale of packages in this store.'
+        is_hosted:
+          type: boolean
+          description: The browser reaches the agent through the Internet, so it cannot sell without that.
         lane: {$ref: '#/components/schemas/Lane'}
         idle_s:
           type: integer

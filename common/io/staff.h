@@ -12,6 +12,8 @@
 #include "common/core/staff.h"
 
 #define STAFF_CODE_CHARACTERS 12
+#define STAFF_CODE_OF_TILL \
+	"till" /* in place of an employee's number, for the code that pairs a till */
 #define STAFF_CODE_HASH_BYTES 32
 #define STAFF_CODE_TTL_MS (INT64_C(7) * 24 * 3600 * 1000)
 

@@ -33,8 +33,8 @@ static const char personal_fields[] =
 
 /* Configuration keys that name a part of the system, besides those that PLAIN_KEY matches. */
 static const char plain_keys[] =
-	" allowed_hosts allowed_origins console_domain crm hq http_socket online printer relay renewal_store"
-	" sms_provider sms_region trusted_proxies upgrade_status ";
+	" allowed_hosts allowed_origins console_domain counter_domain crm hq http_socket online printer"
+	" relay renewal_store sms_provider sms_region trusted_proxies upgrade_status ";
 
 /* The only words of a message that may have capitals. All others might be names. */
 static const char capitalised_words[] =

@@ -155,6 +155,8 @@ int listeners_open(struct listeners *l, struct ev_loop *loop, const struct liste
 	l->list[LISTENER_COUNTER] = l->counter.server;
 	http.host = o->http.host;
 	http.port = o->http.port;
+	http.advertised_host = o->counter_domain;
+	http.has_public_proxy = http.has_hsts = o->counter_domain != NULL;
 	if (r == 0)
 		r = open_one(&l->list[LISTENER_HTTP], loop, "http_listen", &http, handler, err);
 	socket.socket_path = o->socket_path;

@@ -35,6 +35,9 @@ struct listeners_options {
 	unsigned request_timeout_ms, idle_timeout_ms;
 	const char *allowed_hosts[LISTENERS_NAMES_MAX + 1]; /* NULL-ended */
 	const char *allowed_origins[LISTENERS_NAMES_MAX + 1];
+	const char *
+		counter_domain; /* under which a proxy serves plain HTTP to the Internet; or NULL */
+	const char *trusted_proxies; /* see http_proxies.h */
 	bool has_pages; /* they serve the counter */
 };
 

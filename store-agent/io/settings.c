@@ -13,6 +13,7 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/encode.h"
 #include "common/io/file.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/http/tls_ca.h"
 #include "common/io/upgrade_status.h"
 #include "common/io/service.h"
@@ -126,6 +127,15 @@ static const struct config_key keys[] = {
 	  .help = "a second port for the counter, such as *:7313, so that lan_listen keeps the "
 		  "certificate that its tills know; default after a token: 7313, if the tills have 7312" },
 	{ .section = SECTION,
+	  .key = "counter_domain",
+	  .type = CONFIG_STRING,
+	  .help = "the name under which a proxy on this machine serves http_listen to the Internet, by TLS; "
+		  "trib-hosted and trib-hq setup --domain set it" },
+	{ .section = SECTION,
+	  .key = "trusted_proxies",
+	  .type = CONFIG_STRING,
+	  .help = HTTP_PROXIES_HELP },
+	{ .section = SECTION,
 	  .key = "counter_idle_s",
 	  .type = CONFIG_INT,
 	  .fallback = "900",
@@ -226,6 +236,22 @@ static int read_lists(struct settings *s, char *err)
 			  "origins such as https://pos.example or http://127.0.0.1:8080",
 			  s->listen.allowed_origins);
 	return r;
+}
+
+static int read_proxy(struct settings *s, char *err)
+{
+	const char *domain = config_string(s->config, SECTION, "counter_domain");
+	const char *proxies = config_string(s->config, SECTION, "trusted_proxies");
+
+	if (domain != NULL && !config_is_host(domain))
+		return config_refuse(s->config, SECTION, "counter_domain", err,
+				     "must be a host name without scheme and port");
+	if (!http_proxies_are_valid(proxies))
+		return config_refuse(s->config, SECTION, "trusted_proxies", err,
+				     HTTP_PROXIES_WRONG);
+	s->listen.counter_domain = domain;
+	s->listen.trusted_proxies = proxies;
+	return 0;
 }
 
 /* Whoever starts the program by hand has a shell, may run several on one machine, and expects exit status 3 from a host
@@ -355,6 +381,8 @@ int settings_read(const char *path, struct settings *ret, char *err)
 	r = settings_read_listeners(&s, err);
 	if (r == 0)
 		r = read_lists(&s, err);
+	if (r == 0)
+		r = read_proxy(&s, err);
 	if (r == 0)
 		r = read_printer(&s, err);
 	if (r == 0)

@@ -240,6 +240,11 @@ void http_set_known(struct http_request *req, bool is_known)
 	req->is_known = is_known;
 }
 
+bool http_is_known(const struct http_request *req)
+{
+	return req->is_known;
+}
+
 bool http_has_hung_up(const struct http_request *req)
 {
 	struct pollfd p = { .fd = req->fd, .events = POLLRDHUP };

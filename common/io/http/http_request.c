@@ -57,7 +57,7 @@ uint16_t http_own_port(const struct http_request *req)
 
 bool http_is_encrypted(const struct http_request *req)
 {
-	return req->server->options.tls_key != NULL;
+	return req->server->options.tls_key != NULL || http_is_public(req);
 }
 
 const char *http_body(const struct http_request *req, size_t *ret_len)
@@ -79,6 +79,11 @@ bool http_is_proxied(const struct http_request *req)
 		if (http_header(req, proxied[i]) != NULL)
 			return true;
 	return false;
+}
+
+bool http_is_public(const struct http_request *req)
+{
+	return req->server->options.has_public_proxy && http_is_proxied(req);
 }
 
 bool http_is_local(const struct http_request *req)

@@ -73,6 +73,7 @@ struct http_server_options { /* zero is the default of each */
 	const char *hosts_key, *origins_key;
 	const char *any_charset_path; /* whose handler decodes bodies itself; or NULL */
 	bool has_pages; /* it serves pages itself, so their origin is allowed */
+	bool has_public_proxy; /* a proxy serves it to the Internet, by TLS: see http_is_public() */
 	bool has_hsts; /* its answers over TLS tell browsers to use only TLS with this host */
 };
 
@@ -134,12 +135,15 @@ const char *http_header(const struct http_request *req, const char *name); /* or
 const char *http_bearer(const struct http_request *req); /* token of Authorization, or NULL */
 const char *http_cookie(const struct http_request *req, const char *name); /* or NULL */
 uint16_t http_own_port(const struct http_request *req); /* at which it came */
-bool http_is_encrypted(const struct http_request *req);
+bool http_is_encrypted(const struct http_request *req); /* by us, or by the public proxy */
 const char *http_body(const struct http_request *req, size_t *ret_len); /* NUL behind it */
 const char *http_peer(const struct http_request *req); /* "127.0.0.1:53422" or "unix", for logs */
 
 /* Whether a proxy has marked the request as forwarded. No daemon accepts its admin.token then. */
 bool http_is_proxied(const struct http_request *req);
+
+/* Whether the request has come through the proxy of a server with `has_public_proxy`. */
+bool http_is_public(const struct http_request *req);
 
 /* Whether the caller is on this machine, and no proxy says that it speaks for somebody else. */
 bool http_is_local(const struct http_request *req);
@@ -155,6 +159,7 @@ bool http_has_hung_up(const struct http_request *req);
 /* Record whether the caller of a pending request is authenticated. When connections_max is reached,
  * the server closes the connections of such callers last. Holds until the next such call. */
 void http_set_known(struct http_request *req, bool is_known);
+bool http_is_known(const struct http_request *req);
 
 /* The trace id of a valid traceparent header, else a random one; the same for the whole request. */
 const char *http_trace_id(struct http_request *req);

@@ -35,6 +35,9 @@ void answer_headers(struct store *s, struct http_request *http)
 	const char *sent = http_header(http, "Trib-Witness");
 	char witness[AGENT_WITNESS_BYTES];
 
+	if (http_is_public(http) &&
+	    !http_is_known(http)) /* it would show how much the store sells */
+		return;
 	agent_witness_format(s->agent, witness);
 	http_reply_header(http, "Trib-Witness", witness_objects(s, sent) ? sent : witness);
 }

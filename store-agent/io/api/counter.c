@@ -129,6 +129,11 @@ void counter_sign_out(struct store *s, uint32_t lane)
 		l->session.staff[0] = '\0';
 }
 
+void counter_client_address(const struct call *call, char ret[HTTP_ADDRESS_BYTES])
+{
+	http_client_address(call->http, call->store->api->listeners.options->trusted_proxies, ret);
+}
+
 json_t *counter_right_facts(unsigned right)
 {
 	return json_pack("{s:s}", "right", staff_right_name((unsigned)__builtin_ctz(right)));
@@ -229,7 +234,7 @@ static bool make_event(const struct call *call, const struct counter_act *act,
 	if (counter_staff(call->store)->n_employees == 0)
 		return false;
 	*ret = (struct staff_event){ .at_ms = store_time_ms(call->store),
-				     .times = 1,
+				     .times = act->times != 0 ? act->times : 1,
 				     .lane = act->lane != 0 ? act->lane : call->who.lane };
 	randombytes_buf(&ret->id, sizeof(ret->id));
 	snprintf(ret->kind, sizeof(ret->kind), "%s", act->kind);
@@ -239,7 +244,7 @@ static bool make_event(const struct call *call, const struct counter_act *act,
 	if (strcmp(whose, ret->staff) != 0)
 		snprintf(ret->colleague, sizeof(ret->colleague), "%s", whose);
 	snprintf(ret->detail, sizeof(ret->detail), "%s", act->detail != NULL ? act->detail : "");
-	http_client_address(call->http, NULL, ret->address);
+	counter_client_address(call, ret->address);
 	return true;
 }
 

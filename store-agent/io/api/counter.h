@@ -66,6 +66,9 @@ void counter_admit(struct call *call, unsigned right, void (*handle)(struct call
  * False: it is answered. */
 bool counter_check_right(struct call *call, unsigned right);
 
+/* The caller's IP address, also behind a trusted proxy. */
+void counter_client_address(const struct call *call, char ret[HTTP_ADDRESS_BYTES]);
+
 /* The facts of the refusal `approval_required`; a new reference. */
 json_t *counter_right_facts(unsigned right);
 
@@ -78,6 +81,7 @@ struct counter_act {
 		whose; /* PIN or draft it is; they count as the actor if the call has no employee */
 	const char *detail;
 	uint32_t lane; /* if it is not the caller's */
+	uint32_t times; /* if it stands for several */
 };
 
 /* Write the act in the transaction of its change, which the caller commits. ERR_FULL. */

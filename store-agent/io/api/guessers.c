@@ -3,39 +3,23 @@
 #include <stdio.h>
 #include <string.h>
 
-/* "127.0.0.1:53422" -> "127.0.0.1" */
-static void address_of(const char *peer, char ret[GUESSER_BYTES])
-{
-	char *port;
-
-	snprintf(ret, GUESSER_BYTES, "%s", peer);
-	port = strrchr(ret, ':');
-	if (port != NULL)
-		*port = '\0';
-}
-
 static bool is_old(const struct guesser *x, uint64_t now_ms)
 {
 	return now_ms - x->since_ms >= GUESSES_MS;
 }
 
-bool guessers_is_stopped(const struct guessers *g, const char *peer, uint64_t now_ms)
+bool guessers_is_stopped(const struct guessers *g, const char *address, uint64_t now_ms)
 {
-	char address[GUESSER_BYTES];
-
-	address_of(peer, address);
 	for (size_t i = 0; i < GUESSERS_MAX; i++)
 		if (strcmp(g->list[i].address, address) == 0)
 			return g->list[i].wrong >= GUESSES_MAX && !is_old(&g->list[i], now_ms);
 	return false;
 }
 
-void guessers_count(struct guessers *g, const char *peer, uint64_t now_ms)
+void guessers_count(struct guessers *g, const char *address, uint64_t now_ms)
 {
 	struct guesser *x = &g->list[0];
-	char address[GUESSER_BYTES];
 
-	address_of(peer, address);
 	for (size_t i = 0; i < GUESSERS_MAX; i++) {
 		if (strcmp(g->list[i].address, address) == 0) {
 			x = &g->list[i];
@@ -46,7 +30,19 @@ void guessers_count(struct guessers *g, const char *peer, uint64_t now_ms)
 	}
 	if (strcmp(x->address, address) != 0 || is_old(x, now_ms)) {
 		*x = (struct guesser){ .since_ms = now_ms };
-		strcpy(x->address, address);
+		snprintf(x->address, sizeof(x->address), "%s", address);
 	}
 	x->wrong++;
+	g->unreported++;
+}
+
+unsigned guessers_take_report(struct guessers *g, uint64_t now_ms)
+{
+	unsigned n = g->unreported;
+
+	if (n == 0 || now_ms < g->report_ms)
+		return 0;
+	g->unreported = 0;
+	g->report_ms = now_ms + GUESSES_MS;
+	return n;
 }

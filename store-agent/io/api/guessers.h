@@ -25,13 +25,18 @@ struct guesser {
 
 struct guessers { /* starts zeroed */
 	struct guesser list[GUESSERS_MAX];
+	unsigned unreported; /* wrong codes that the staff log lacks */
+	uint64_t report_ms; /* monotonic; it gets no row before */
 };
 
-/* Whether the peer's address sent too many wrong codes. peer is as http_peer() names it; its port does
- * not matter. */
-bool guessers_is_stopped(const struct guessers *g, const char *peer, uint64_t now_ms);
+/* Whether the address sent too many wrong codes. It is as http_client_range() writes it. */
+bool guessers_is_stopped(const struct guessers *g, const char *address, uint64_t now_ms);
 
 /* Count a wrong code. If the table is full, the address that began first is forgotten. */
-void guessers_count(struct guessers *g, const char *peer, uint64_t now_ms);
+void guessers_count(struct guessers *g, const char *address, uint64_t now_ms);
+
+/* How many wrong codes the staff log is to get now, as one row. Each row is a commit, and anybody can send codes, so
+ * this is 0 for GUESSES_MS after a row. */
+unsigned guessers_take_report(struct guessers *g, uint64_t now_ms);
 
 #endif

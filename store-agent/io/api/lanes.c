@@ -232,7 +232,7 @@ int lanes_create_code(struct lanes *l, struct journal *j, const struct journal_l
 	return journal_put_pairing(j, h, lane, wall_ms + PAIRING_TTL_MS);
 }
 
-int lanes_pair(struct lanes *l, struct journal *j, const char *code, const char *peer,
+int lanes_pair(struct lanes *l, struct journal *j, const char *code, const char *client,
 	       int64_t wall_ms, uint64_t now_ms, struct journal_lane *ret_lane,
 	       char ret_token[LANE_TOKEN_BYTES])
 {
@@ -241,7 +241,7 @@ int lanes_pair(struct lanes *l, struct journal *j, const char *code, const char 
 	struct journal_lane lane;
 	int r;
 
-	if (guessers_is_stopped(&l->guessers, peer, now_ms))
+	if (guessers_is_stopped(&l->guessers, client, now_ms))
 		return ERR_AGAIN;
 	snprintf(upper, sizeof(upper), "%s", code);
 	for (char *p = upper; *p != '\0'; p++)
@@ -249,7 +249,7 @@ int lanes_pair(struct lanes *l, struct journal *j, const char *code, const char 
 	hash(strlen(code) < PAIRING_CODE_BYTES ? upper : code, h);
 	r = journal_take_pairing(j, h, wall_ms, PAIRING_TTL_MS + AGENT_CLOCK_TOLERANCE_MS, &lane);
 	if (r == ERR_NOT_FOUND)
-		guessers_count(&l->guessers, peer, now_ms);
+		guessers_count(&l->guessers, client, now_ms);
 	if (r < 0)
 		return r;
 	r = lanes_put(l, j, &lane, ret_token);

@@ -16,6 +16,7 @@
 #include "common/core/err.h"
 #include "common/core/staff.h"
 #include "common/io/config/daemon_paths.h"
+#include "common/io/http/http_proxies.h"
 #include "store-agent/io/api/guessers.h"
 #include "store-agent/io/journal/journal.h"
 #include "store-agent/io/rate.h"
@@ -49,6 +50,8 @@ struct lane {
 	int64_t misses_limit; /* for which that bucket was filled */
 	uint8_t offered_card[ACCOUNT_ID_BYTES]; /* the last unknown one that it sent with `queue` */
 	bool has_called; /* in this process */
+	char address[HTTP_ADDRESS_BYTES]; /* of its last call, if it has called */
+	int64_t called_ms;
 	unsigned refused; /* refused requests that the log lacks yet */
 	uint64_t report_refused_ms; /* monotonic; the log gets no line before */
 };
@@ -105,10 +108,10 @@ int MUST_CHECK lanes_create_code(struct lanes *l, struct journal *j,
 				 const struct journal_lane *lane, int64_t wall_ms,
 				 char ret_code[PAIRING_CODE_BYTES]);
 
-/* Turn a pairing code, which `peer` sent, into the lane's new token. The caller commits, and then
- * calls lanes_load. ERR_NOT_FOUND: the code is wrong, used or expired. ERR_AGAIN: this peer sent too
+/* Turn a pairing code, which `client` sent, into the lane's new token. The caller commits, and then
+ * calls lanes_load. ERR_NOT_FOUND: the code is wrong, used or expired. ERR_AGAIN: this client sent too
  * many wrong codes. Other errors as of lanes_put(). */
-int MUST_CHECK lanes_pair(struct lanes *l, struct journal *j, const char *code, const char *peer,
+int MUST_CHECK lanes_pair(struct lanes *l, struct journal *j, const char *code, const char *client,
 			  int64_t wall_ms, uint64_t now_ms, struct journal_lane *ret_lane,
 			  char ret_token[LANE_TOKEN_BYTES]);
 

@@ -1,5 +1,5 @@
 /* /v1/lanes: the administrator pairs tills, lists lanes and revokes tokens. A manager at a counter does the
- * same, but only for counters. routes.c calls it. */
+ * same, but pairs only counters. routes.c calls it. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -165,9 +165,10 @@ void handle_lanes_pair(struct call *call)
 	writer_key_int(w, "lane", lane.number);
 	put_terms(w, &lane);
 	writer_key_time(w, "expires_at", now + PAIRING_TTL_MS, time_zone_offset_min(now));
-	put_network(lane.is_counter ? listeners_for_counter(&s->api->listeners) :
-				      &s->api->listeners.lan,
-		    w);
+	if (!http_is_public(call->http))
+		put_network(lane.is_counter ? listeners_for_counter(&s->api->listeners) :
+					      &s->api->listeners.lan,
+			    w);
 	writer_raw(w, "}");
 	answer_text(s, call->http, 201, w);
 }
@@ -175,7 +176,9 @@ void handle_lanes_pair(struct call *call)
 static void put_lane(void *ctx, const struct journal_lane *lane,
 		     const uint8_t token_hash[JOURNAL_HASH_BYTES])
 {
-	struct json_writer *w = ctx;
+	struct store *s = ctx;
+	struct json_writer *w = &s->api->text;
+	const struct lane *known = lanes_get(&s->api->lanes, lane->number);
 
 	(void)token_hash;
 	writer_comma(w);
@@ -183,6 +186,11 @@ static void put_lane(void *ctx, const struct journal_lane *lane,
 	writer_key_int(w, "lane", lane->number);
 	writer_key_string(w, "label", lane->label);
 	put_terms(w, lane);
+	if (known != NULL && known->has_called) {
+		writer_key_string(w, "last_address", known->address);
+		writer_key_time(w, "last_seen", known->called_ms,
+				time_zone_offset_min(known->called_ms));
+	}
 	writer_raw(w, "}");
 }
 
@@ -193,7 +201,7 @@ void handle_lanes_list(struct call *call)
 
 	writer_clear(w);
 	writer_raw(w, "{\"lanes\":[");
-	journal_each_lane(s->journal, put_lane, w);
+	journal_each_lane(s->journal, put_lane, s);
 	writer_raw(w, "]}");
 	answer_text(s, call->http, 200, w);
 }
@@ -235,7 +243,7 @@ void handle_lanes_revoke(struct call *call)
 
 	if (!read_reason(call, &reason))
 		return;
-	if (call->who.is_counter && (old == NULL || !old->is_counter)) {
+	if (call->who.is_counter && (old == NULL || old->is_for_online)) {
 		answer_error(s, call->http, CODE_NOT_FOUND, NULL, NULL);
 		return;
 	}

@@ -1,5 +1,5 @@
-/* POST /v1/pair: a till turns its pairing code into a token, and a browser turns a pairing code or a
- * manager's code into a cookie; routes.c calls it. */
+/* POST /v1/pair: a till turns a pairing code, or HQ's code for a till, into a token. A browser turns a pairing code or
+ * a manager's code into a cookie. routes.c calls it. */
 #include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -13,11 +13,42 @@
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
 
+#define TILL_CODE_USED \
+	"till_code_used" /* journal's meta: `expires_ms` of the last one that was used */
+
+/* What the limit on wrong codes counts the caller as. Returns ret. */
+static const char *guesser_of(const struct call *call, char ret[HTTP_ADDRESS_BYTES])
+{
+	http_client_range(call->http, call->store->api->listeners.options->trusted_proxies,
+			  HTTP_RANGE_ADDRESS, ret);
+	return ret;
+}
+
+/* `whose` is the manager whose void code was tried last, or NULL. */
+static void report_guesses(struct call *call, const char *whose)
+{
+	unsigned n = guessers_take_report(&call->store->api->lanes.guessers, clock_monotonic_ms());
+
+	if (n > 0)
+		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong",
+								.whose = whose,
+								.times = n });
+}
+
+static void count_guess(struct call *call, const char *whose)
+{
+	char guesser[HTTP_ADDRESS_BYTES];
+
+	guessers_count(&call->store->api->lanes.guessers, guesser_of(call, guesser),
+		       clock_monotonic_ms());
+	report_guesses(call, whose);
+}
+
 static void answer_failed(struct call *call, int r)
 {
 	journal_rollback(call->store->journal);
 	if (r == ERR_NOT_FOUND)
-		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong" });
+		report_guesses(call, NULL);
 	if (r == ERR_NOT_FOUND)
 		answer_error_detail(call->store, call->http, CODE_UNAUTHORIZED, "code",
 				    "配对码不存在、已使用或已过期",
@@ -61,9 +92,9 @@ static void finish(struct call *call, const struct journal_lane *lane, const cha
 static void pair_lane(struct call *call, const char *code)
 {
 	struct store *s = call->store;
-	char token[LANE_TOKEN_BYTES];
+	char token[LANE_TOKEN_BYTES], guesser[HTTP_ADDRESS_BYTES];
 	struct journal_lane lane;
-	int r = lanes_pair(&s->api->lanes, s->journal, code, http_peer(call->http),
+	int r = lanes_pair(&s->api->lanes, s->journal, code, guesser_of(call, guesser),
 			   store_time_ms(s), clock_monotonic_ms(), &lane, token);
 
 	if (r < 0) {
@@ -117,16 +148,13 @@ static const Trib__V1__Employee *find_manager(struct store *s, const char *code,
 					      uint8_t ret_hash[STAFF_CODE_HASH_BYTES])
 {
 	const Trib__V1__StoreStaff *list = counter_staff(s);
-	char upper[STAFF_CODE_CHARACTERS + 1] = "";
 
-	for (size_t i = 0; i < STAFF_CODE_CHARACTERS; i++)
-		upper[i] = (char)toupper((unsigned char)code[i]);
 	for (size_t i = 0; i < list->n_employees; i++) {
 		const Trib__V1__Employee *e = list->employees[i];
 
 		if (e->is_disabled || e->code_hash.len != STAFF_CODE_HASH_BYTES)
 			continue;
-		staff_code_hash(s->agent->id.account_key, s->agent->id.store, e->staff, upper,
+		staff_code_hash(s->agent->id.account_key, s->agent->id.store, e->staff, code,
 				ret_hash);
 		if (sodium_memcmp(ret_hash, e->code_hash.data, STAFF_CODE_HASH_BYTES) == 0)
 			return e;
@@ -134,40 +162,102 @@ static const Trib__V1__Employee *find_manager(struct store *s, const char *code,
 	return NULL;
 }
 
-static void pair_manager(struct call *call, const char *code, const char *pin, const char *label)
+static void pair_manager(struct counter_job *job, const Trib__V1__Employee *e, const char *pin)
 {
+	struct call *call = &job->call;
 	struct store *s = call->store;
-	struct guessers *guessers = &s->api->lanes.guessers;
-	struct counter_job job = { .call = *call, .done = on_pin_hashed };
-	const Trib__V1__Employee *e;
+	bool is_used = is_code_used(s, e, job->code_hash);
 
-	if (guessers_is_stopped(guessers, http_peer(call->http), clock_monotonic_ms())) {
-		answer_failed(call, ERR_AGAIN);
-		return;
-	}
-	e = find_manager(s, code, job.code_hash);
-	if (e == NULL) {
-		guessers_count(guessers, http_peer(call->http), clock_monotonic_ms());
-		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong" });
-		answer_error_detail(
-			s, call->http, CODE_UNAUTHORIZED, "code",
-			"店长码有误、已被新码取代，或尚未从总部下发到本机",
-			"the code is wrong or replaced, or has not reached this host from HQ");
-	} else if (is_code_used(s, e, job.code_hash)) {
-		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong",
-								.whose = e->staff });
-		answer_error(s, call->http, CODE_CODE_USED, "code", NULL);
-	} else if (store_time_ms(s) > e->code_expires_ms) {
-		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong",
-								.whose = e->staff });
-		answer_error(s, call->http, CODE_CODE_EXPIRED, "code", NULL);
+	if (is_used || store_time_ms(s) > e->code_expires_ms) {
+		count_guess(call, e->staff);
+		answer_error(s, call->http, is_used ? CODE_CODE_USED : CODE_CODE_EXPIRED, "code",
+			     NULL);
 	} else if (pin == NULL) {
 		answer_error_detail(s, call->http, CODE_MISSING_FIELD, "pin",
 				    "须同时设置店长的密码",
 				    "a manager's code also sets the manager's PIN");
 	} else {
-		snprintf(job.text, sizeof(job.text), "%s", label != NULL ? label : "");
-		counter_hash_pin(&job, e, pin);
+		counter_hash_pin(job, e, pin);
+	}
+}
+
+/* HQ's code for a till, if this is it and it is still valid; otherwise NULL. Each code of HQ expires later than the one
+ * before, so a used one stays void even if a restored HQ sends it again. */
+static const Trib__V1__TillCode *find_till_code(struct store *s, const char *code)
+{
+	const Trib__V1__TillCode *t = counter_staff(s)->till_code;
+	uint8_t hash[STAFF_CODE_HASH_BYTES];
+
+	if (t == NULL || t->code_hash.len != sizeof(hash) || t->lane == 0 || t->lane > LANE_MAX ||
+	    store_time_ms(s) > t->expires_ms ||
+	    t->expires_ms <= journal_get_int(s->journal, TILL_CODE_USED, 0))
+		return NULL;
+	staff_code_hash(s->agent->id.account_key, s->agent->id.store, STAFF_CODE_OF_TILL, code,
+			hash);
+	return sodium_memcmp(hash, t->code_hash.data, sizeof(hash)) == 0 ? t : NULL;
+}
+
+static void pair_till(struct call *call, const Trib__V1__TillCode *t)
+{
+	struct store *s = call->store;
+	const struct lane *old = lanes_get(&s->api->lanes, t->lane);
+	struct journal_lane lane = { .number = t->lane,
+				     .is_manager = t->is_manager,
+				     .has_daily_numbers = t->has_daily_numbers,
+				     .has_chain_prices = t->has_chain_prices };
+	char token[LANE_TOKEN_BYTES];
+	int r;
+
+	if (console_is_caller(call->http)) {
+		answer_error_detail(s, call->http, CODE_BAD_VALUE, "code",
+				    "这是收银机的配对码，不能用于浏览器",
+				    "this code is for a till, and not for a browser");
+		return;
+	}
+	if (old != NULL && (old->is_counter || old->is_for_online)) {
+		answer_error_detail(s, call->http, CODE_BAD_VALUE, "code",
+				    "该编号的收银台另有用途，请换一个编号重新生成配对码",
+				    "that lane is no till's; get a code for another lane");
+		return;
+	}
+	snprintf(lane.label, sizeof(lane.label), "%s", t->label);
+	r = journal_put_int(s->journal, TILL_CODE_USED, t->expires_ms);
+	if (r == 0)
+		r = lanes_put(&s->api->lanes, s->journal, &lane, token);
+	if (r < 0)
+		answer_failed(call, r);
+	else
+		finish(call, &lane, token, NULL);
+}
+
+static void pair_by_hq(struct call *call, const char *code, const char *pin, const char *label)
+{
+	struct store *s = call->store;
+	struct counter_job job = { .call = *call, .done = on_pin_hashed };
+	char upper[STAFF_CODE_CHARACTERS + 1] = "", guesser[HTTP_ADDRESS_BYTES];
+	const Trib__V1__TillCode *till;
+	const Trib__V1__Employee *e;
+
+	if (guessers_is_stopped(&s->api->lanes.guessers, guesser_of(call, guesser),
+				clock_monotonic_ms())) {
+		answer_failed(call, ERR_AGAIN);
+		return;
+	}
+	for (size_t i = 0; i < STAFF_CODE_CHARACTERS; i++)
+		upper[i] = (char)toupper((unsigned char)code[i]);
+	snprintf(job.text, sizeof(job.text), "%s", label != NULL ? label : "");
+	till = find_till_code(s, upper);
+	e = s->api->counter.is_on ? find_manager(s, upper, job.code_hash) : NULL;
+	if (till != NULL) {
+		pair_till(call, till);
+	} else if (e != NULL) {
+		pair_manager(&job, e, pin);
+	} else {
+		count_guess(call, NULL);
+		answer_error_detail(
+			s, call->http, CODE_UNAUTHORIZED, "code",
+			"此码有误、已失效，或尚未从总部下发到本机",
+			"the code is wrong or void, or has not reached this host from HQ");
 	}
 }
 
@@ -184,8 +274,8 @@ void handle_pair(struct call *call)
 			  &(struct body_text){ 1, LANE_LABEL_MAX, BODY_ANY });
 	if (!call_body_failed(call, &b)) {
 		turn_end(call->store);
-		if (call->store->api->counter.is_on && strlen(code) == STAFF_CODE_CHARACTERS)
-			pair_manager(call, code, pin, label);
+		if (strlen(code) == STAFF_CODE_CHARACTERS)
+			pair_by_hq(call, code, pin, label);
 		else
 			pair_lane(call, code);
 	}

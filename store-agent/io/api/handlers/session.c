@@ -75,6 +75,7 @@ static void answer_session(struct call *call, int status)
 			    (int)call->who.lane, "idle_s", (int)(s->api->counter.idle_ms / 1000),
 			    "employee", e != NULL ? employee_json(s, e) : json_null(), "staff",
 			    staff);
+	(void)json_object_set_new(session, "is_hosted", json_boolean(http_is_public(call->http)));
 	(void)json_object_update_new(session, shift_json(s, e != NULL ? call->who.lane : 0));
 	answer_headers(s, call->http);
 	api_reply(call->http, status, session);
