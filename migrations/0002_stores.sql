@@ -167,6 +167,7 @@ CREATE TABLE trib.incarnation (
 	announced_wallets integer DEFAULT 0, -- see trib.store_wallets(); null: not known after a restore
 	announced_ambiguous bigint NOT NULL DEFAULT 0, -- the highest `change_no` of trib.ambiguous_txn that it was sent
 	announced_upgrade bigint,      -- the target in its last settings
+	till_code jsonb,               -- the last code that HQ has made for one of its tills: see trib.staff_of_host()
 	PRIMARY KEY (store, incarnation)
 ) WITH (autovacuum_analyze_scale_factor = 10);
 -- docs/internals/project/schema.md explains this, and the rare ANALYZE.

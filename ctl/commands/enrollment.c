@@ -64,14 +64,15 @@ int enrollment_request(const struct ctl *ctl, const char *path, json_t *body)
 	return r;
 }
 
-/* Print each store that has got a token, with its QR code. */
+/* Print each store that has got a token, with its QR code. A hosted store has its address instead. */
 static int print_tokens(const struct ctl *ctl, const json_t *items)
 {
 	int r = EXIT_OK;
 
 	for (size_t i = 0; r == EXIT_OK && i < json_array_size(items); i++) {
 		const json_t *item = json_array_get(items, i);
-		const char *token = json_text(item, "token");
+		const char *token = json_text(
+			item, json_object_get(item, "token") != NULL ? "token" : "counter_url");
 		json_t *facts;
 
 		if (token[0] == '\0')
@@ -107,7 +108,7 @@ int enrollment_request_list(const struct ctl *ctl, json_t *body)
 					  output_print(ctl, answer);
 	json_array_foreach(output_items(answer), i, item)
 	{
-		n_issued += json_object_get(item, "token") != NULL;
+		n_issued += json_object_get(item, "manager_code") != NULL;
 		has_warned = has_warned || warn_of_relay(item);
 	}
 	if (n_issued > 0 && json_object_get(answer, "install_command") != NULL)

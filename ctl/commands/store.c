@@ -58,6 +58,8 @@ static void tidy_listed(const struct ctl *ctl, json_t *store)
 					       "clock_offset_ms",
 					       "commit_ms",
 					       "health_at",
+					       "hosted_cause",
+					       "counter_url",
 					       "phone",
 					       "address",
 					       "allows_top_ups",
@@ -220,6 +222,12 @@ static void warn_of_default_entity(const json_t *stores)
 		    n);
 }
 
+/* Without --hosted the request has no such field, and neither have the terms of its permit. */
+static json_t *hosted_of(const struct args *args)
+{
+	return args_has(args, "hosted") ? json_true() : NULL;
+}
+
 static int enroll_list(const struct ctl *ctl, const struct args *args)
 {
 	static const char *const in_file[] = { "region", "entity",    "name",  "name-en",
@@ -240,10 +248,10 @@ static int enroll_list(const struct ctl *ctl, const struct args *args)
 		r = refuse_typo(ctl, stores);
 	if (r == EXIT_OK) {
 		warn_of_default_entity(stores);
-		r = enrollment_request_list(ctl,
-					    json_pack("{s:O, s:o*, s:s}", "stores", stores, "days",
-						      days > 0 ? json_integer(days) : NULL,
-						      "reason", args_value(args, "reason")));
+		r = enrollment_request_list(
+			ctl, json_pack("{s:O, s:o*, s:o*, s:s}", "stores", stores, "days",
+				       days > 0 ? json_integer(days) : NULL, "hosted",
+				       hosted_of(args), "reason", args_value(args, "reason")));
 	}
 	json_decref(stores);
 	return r;
@@ -266,9 +274,10 @@ static int enroll_one(const struct ctl *ctl, const struct args *args)
 		json_decref(cutoff);
 		return r;
 	}
-	body = json_pack("{s:I, s:s*, s:s*, s:o*, s:s}", "region", (json_int_t)region, "entity",
-			 args_value(args, "entity"), "time_zone", args_value(args, "time-zone"),
-			 "cutoff_min", cutoff, "reason", args_value(args, "reason"));
+	body = json_pack("{s:I, s:s*, s:s*, s:o*, s:o*, s:s}", "region", (json_int_t)region,
+			 "entity", args_value(args, "entity"), "time_zone",
+			 args_value(args, "time-zone"), "cutoff_min", cutoff, "hosted",
+			 hosted_of(args), "reason", args_value(args, "reason"));
 	r = enrollment_request(ctl, store_path(args, "/enroll", path), with_contact(args, body));
 	if (r == EXIT_OK && !args_has(args, "entity") && ctl->format == FORMAT_TABLE)
 		say(T("without --entity, a new store belongs to the legal entity 'default'. That cannot be "
@@ -448,6 +457,8 @@ static int store_replace(struct ctl *ctl, const struct args *args)
 
 	if (is_stolen(args))
 		json_object_set_new(body, "stolen", json_true());
+	if (args_has(args, "hosted"))
+		json_object_set_new(body, "hosted", json_true());
 	return end_incarnation(ctl, args, body);
 }
 
@@ -499,6 +510,9 @@ static int store_release(struct ctl *ctl, const struct args *args)
 #define NAME_EN \
 	{ "name-en", "TEXT", false, "its name in English, if that differs", "英文店名（可选）" }
 #define PHONE { "phone", "NUMBER", false, "the store's phone number", "门店电话" }
+#define HOSTED                                                                            \
+	{ "hosted", NULL, false, "run its agent on HQ's machine; it cannot sell offline", \
+	  "作为云端门店，在总部机器上运行；断网时无法收银" }
 #define RELEASE_NOW \
 	{ "release", NULL, false, "release what the host held at once", "立即释放该主机持有的余额" }
 #define EVEN_IF_HEARD                                                     \
@@ -531,6 +545,7 @@ const struct command store_commands[] = {
 		       PHONE,
 		       TIME_ZONE,
 		       CUTOFF,
+		       HOSTED,
 		       { "file", "FILE", false, "a list of stores in CSV or XLSX, instead of CODE",
 			 "门店清单（CSV 或 XLSX），代替 CODE" },
 		       { "days", "N", false,
@@ -564,12 +579,13 @@ const struct command store_commands[] = {
 	  .positions = { { "CODE", true } },
 	  .options = { { "stolen", NULL, false, "revoke the old host, as store revoke does",
 			 "同时吊销旧主机，效果同 store revoke" },
+		       HOSTED,
 		       RELEASE_NOW,
 		       EVEN_IF_HEARD,
 		       GIVE_UP_QUEUED,
 		       REASON },
-	  .en = "Stop a store's host, and make a code for a new one",
-	  .zh = "停用门店主机，并为新主机生成入网码",
+	  .en = "Stop a store's host, and make the codes for a new one and its manager",
+	  .zh = "停用门店主机，并生成新主机的入网码和店长码",
 	  .more_en =
 		  "What the old host held is stranded: nobody can spend it until that host has sent its\n"
 		  "last entry, or you release it. If the code is lost or too old, run this again.\n"

@@ -67,10 +67,6 @@ json_t *api_account(const PGresult *r, int row, int col);
 /* Trace the basis of custody on that day (since 1970) in a child process, and answer when it is done. */
 void api_start_trace(struct hqd *h, struct http_request *req, int32_t basis_day);
 
-/* Build the JSON of an enrolment code for a store's host, with its token, and the command that uses the code. */
-json_t *api_store_code(const struct hqd *h, const struct hq_region *region, const char *store,
-		       const char *code, int64_t expires_ms);
-
 struct examination;
 
 /* Check the database; done runs once, from the loop, with all findings added. */

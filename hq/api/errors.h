@@ -322,6 +322,37 @@ struct http_request;
 	X(HQ_ERROR_STORE_ENROLLED, 409, "already_enrolled", \
 	  "该门店已有设备入网。更换主机请用 tribctl store replace。", \
 	  "This store has its host already. To put a new host in its place, use tribctl store replace.") \
+	X(HQ_ERROR_HOSTING_OFF, 409, "hosting_off", \
+	  "云端门店尚未启用，或总部服务器上的相关服务没有运行。请运维人员在该服务器上执行 trib-hq setup --hosted --domain 域名。", \
+	  "Hosted stores are not set up, or their services on HQ's machine do not run. Have the sysadmin run there: " \
+	  "trib-hq setup --hosted --domain NAME") \
+	X(HQ_ERROR_HOSTING_UNRESOLVED, 409, "hosting_unresolved", \
+	  "门店的域名无法解析。请在域名服务商处添加解析记录 *.{}，指向总部服务器的公网地址，几分钟后重试。", \
+	  "The stores' names do not resolve. Add the DNS record *.{} with the public address of HQ's machine, " \
+	  "and try again in a few minutes.") \
+	X(HQ_ERROR_HOSTING_FULL, 409, "hosting_full", \
+	  "云端门店最多 50 家。请为这家门店或另一家云端门店配置门店主机。", \
+	  "A chain has at most 50 hosted stores. Give this store, or one of those, its own host.") \
+	X(HQ_ERROR_HOSTED_CODE, 409, "hosted_code_invalid", \
+	  "门店编号 {} 不能用于云端门店。编号会成为网址的一部分，只能含字母和数字，不能是 ONLINE，也不能与其他云端门店只有大小写之别。", \
+	  "The code {} does not suit a hosted store. It becomes part of an address, so use only letters and digits, " \
+	  "not ONLINE, and no code that differs from another hosted store's only in case.") \
+	X(HQ_ERROR_HOSTED_REGION, 409, "hosted_region", \
+	  "云端门店须属于区域 {}，即总部服务器上的中继所在的区域。请选择该区域，或先把门店调到该区域。", \
+	  "A hosted store must be in region {}, whose relay is on HQ's machine. Choose that region, or first move " \
+	  "the store there.") \
+	X(HQ_ERROR_HOSTED_NOT_SAVED, 503, "hosted_not_saved", \
+	  "总部无法写入数据目录，云端门店没有启动。请运维人员检查磁盘，然后重试。", \
+	  "HQ cannot write into its data folder, so the hosted store has not started. Have the sysadmin check the " \
+	  "disk, and try again.") \
+	X(HQ_ERROR_STORE_IS_HOSTED, 409, "store_is_hosted", \
+	  "云端门店不能调整区域。请先为它配置门店主机。", \
+	  "A hosted store cannot move to another region. First give it its own host.") \
+	X(HQ_ERROR_NO_HOSTED_MANAGERS, 409, "no_hosted_managers", \
+	  "没有云端门店，或这些门店都没有店长。", "There is no hosted store with a manager.") \
+	X(HQ_ERROR_STORE_TAKES_NO_TILL, 409, "store_takes_no_till", \
+	  "该门店目前不能配对收银机：它还没有入网、主机已停用，或是线上商城。", \
+	  "This store cannot pair a till now: it has no working host, or it is the online store.") \
 	X(HQ_ERROR_LIST_STORE_TWICE, 409, "store_listed_twice", \
 	  "门店 {} 在清单中出现了两次，请删去其中一行。", \
 	  "Store {} is in the list twice. Remove one of its lines.") \

@@ -13,8 +13,8 @@ CREATE OR REPLACE FUNCTION trib.staff_json(e trib.staff) RETURNS json LANGUAGE s
 	WHERE s.store = e.store
 $$;
 
--- Returns what a host gets as its StoreStaff, or null if the store has no staff. Disabled employees are in it so that
--- recovery finds them, but only the latest: a down message has room for 200 employees.
+-- Returns what a host gets as its StoreStaff, or null if the store has neither staff nor a till's code. Disabled
+-- employees are in it so that recovery finds them, but only the latest: a down message has room for 200 employees.
 CREATE OR REPLACE FUNCTION trib.staff_of_host(node integer, host integer) RETURNS text LANGUAGE sql STABLE AS $$
 	WITH sent AS (
 		SELECT staff, name, rights, is_disabled, pin_no, changed_ms, code_expires_ms,
@@ -28,11 +28,13 @@ CREATE OR REPLACE FUNCTION trib.staff_of_host(node integer, host integer) RETURN
 		'name', n.zh,
 		'name_en', n.en,
 		'phone', s.phone,
-		'employees', (SELECT jsonb_agg(sent ORDER BY length(staff), staff) FROM sent)
+		'employees', (SELECT jsonb_agg(sent ORDER BY length(staff), staff) FROM sent),
+		'till_code', i.till_code
 	)::text
 	FROM trib.store s
 	LEFT JOIN trib.store_name n ON n.store = s.store
-	WHERE s.store = node AND EXISTS (SELECT FROM sent)
+	LEFT JOIN trib.incarnation i ON i.store = s.store AND i.incarnation = host
+	WHERE s.store = node AND (EXISTS (SELECT FROM sent) OR i.till_code IS NOT NULL)
 $$;
 
 -- Returns the name of the error that forbids an action (add, set, disable or code) on an employee, or null.
@@ -96,6 +98,24 @@ BEGIN
 
 	UPDATE trib.incarnation SET announced_kinds = NULL WHERE store = node AND state = 'active';
 	employee := trib.staff_json(e);
+END
+$$;
+
+-- Gives a code to the manager with this number, who is added with these rights if the number is free. `name` may be
+-- null. Returns whether the manager has got the code.
+CREATE OR REPLACE FUNCTION trib.give_manager_code(
+	node integer, number text, name text, rights jsonb, code_hash text, expires_ms bigint, now_ms bigint
+) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+	IF NOT EXISTS (SELECT FROM trib.staff e WHERE e.store = node AND e.staff = number) THEN
+		PERFORM trib.change_staff(
+			node, number, 'add', jsonb_build_object('name', coalesce(name, '店长 Manager'), 'rights', rights), now_ms
+		);
+	END IF;
+	RETURN (trib.change_staff(
+		node, number, 'code',
+		jsonb_build_object('name', name, 'code_hash', code_hash, 'code_expires_ms', expires_ms), now_ms
+	)).error IS NULL;
 END
 $$;
 

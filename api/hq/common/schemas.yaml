@@ -882,6 +882,13 @@ components:
         days:
           type: integer
           description: 'Of a list of stores: how long its tokens are valid. Of a transfer: the days left.'
+        hosted: {type: boolean, description: The new host is on HQ's machine.}
+        managers: {type: array, items: {$ref: '#/components/schemas/StoreManager'}, description: Who get codes.}
+        lane: {type: integer, description: 'Of a till''s code, as are the next four.'}
+        label: {type: string}
+        manager: {type: boolean}
+        numbers: {type: string}
+        prices: {type: string}
         uses: {type: integer, description: 'Of a transfer: the uses left.'}
         rule: {type: string, description: 'Of a transfer: the package or plan.'}
         tier: {type: string, description: 'In its place, for an imported membership.'}
@@ -1199,6 +1206,25 @@ components:
         sales_count: {type: integer}
         sales_last_week: {type: integer}
         new_member_count: {type: integer, description: A relay does not have it.}
+
+    Hosted:
+      type: boolean
+      description: >-
+        Run the store's agent on HQ's machine. The answer then has the counter's address and a manager's code, and no
+        enrolment code. Errors: `hosting_off`, `hosting_unresolved`, `hosting_full`, `hosted_code_invalid`,
+        `hosted_region`, `hosted_not_saved`.
+
+    StoreManager:
+      type: object
+      required: [store, manager_staff, manager]
+      properties:
+        store: {type: string}
+        name: {type: string, description: The store's.}
+        manager_staff: {type: string}
+        manager: {type: string}
+        manager_code: {type: string, description: 'This and the next two come only with the code.'}
+        manager_code_ends: {type: string, format: date-time}
+        counter_url: {type: string}
 
     ListedStore:
       type: object

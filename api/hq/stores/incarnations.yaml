@@ -41,6 +41,7 @@ paths:
                   description: Release its value at once. Refused with `needs_approval` where that needs dual approval.
                 give_up_queued: {type: boolean, description: Even if that host has unpaid queued orders.}
                 stolen: {type: boolean, description: Also revoke the old host.}
+                hosted: {$ref: '#/components/schemas/Hosted'}
               additionalProperties: false
       responses:
         '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Replaced'}}}}
@@ -203,10 +204,15 @@ components:
 
     Replaced:
       type: object
-      required: [store, last_seen, stranded, points, accounts, released, code, expires_at, command, relay_endpoint,
-        relay_key, token]
+      required: [store, last_seen, stranded, points, accounts, released]
       properties:
         store: {type: string}
+        counter_url: {type: string, description: 'Of a hosted store, which gets no enrolment code.'}
+        name: {type: string, description: The store's.}
+        manager: {type: string, description: 'The name of the first manager, if that gets a code.'}
+        manager_staff: {type: string}
+        manager_code: {type: string}
+        manager_code_ends: {type: string, format: date-time}
         last_seen: {type: [string, 'null'], format: date-time}
         stranded: {type: integer, description: In fen.}
         points: {type: integer}

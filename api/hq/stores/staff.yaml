@@ -144,6 +144,68 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
+  /v1/manager-codes:
+    post:
+      operationId: issueManagerCodes
+      tags: [Stores]
+      summary: Make a code for the first manager of each hosted store
+      description: 'After a restore of HQ''s machine, their devices must pair again. Error: `no_hosted_managers`.'
+      x-title: [批量生成云端门店的店长码, Make the codes of the hosted stores’ managers]
+      x-rights: [stores, approve]
+      x-handler: call_issue_manager_codes
+      parameters: [{$ref: '#/components/parameters/key'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason]
+              properties: {reason: {$ref: '#/components/schemas/Reason'}}
+              additionalProperties: false
+      responses:
+        '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/ManagerCodes'}}}}
+        '202':
+          description: Another user must approve. Then make this call again within a day.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Proposal'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/stores/{store}/till-code:
+    post:
+      operationId: issueTillCode
+      tags: [Stores]
+      summary: Make a code that pairs a till
+      description: >-
+        The till sends it to `POST /v1/pair` of the store's agent. It works once, for an hour, and only on the store's
+        present host. It ends the store's earlier code. Error: `store_takes_no_till`.
+      x-title: [生成收银机配对码, Make a till’s pairing code]
+      x-rights: [stores, approve]
+      x-handler: call_issue_till_code
+      parameters: [{$ref: '#/components/parameters/storeInPath'}, {$ref: '#/components/parameters/key'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason, lane]
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+                lane: {type: integer, minimum: 1, maximum: 100, description: Pairing ends this lane's earlier token.}
+                label: {type: string, minLength: 1, maxLength: 64, x-max-bytes: 64}
+                manager: {type: boolean, default: false, description: This and the next two are as in the till API.}
+                numbers: {type: string, enum: [unique, daily], default: unique}
+                prices: {type: string, enum: [till, chain], default: till}
+              additionalProperties: false
+      responses:
+        '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/TillCode'}}}}
+        '202':
+          description: Another user must approve. Then make this call again within a day.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Proposal'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
   /v1/staff-events:
     get:
       operationId: listStaffEvents
@@ -203,6 +265,22 @@ components:
         state: {enum: [enabled, disabled]}
         code: {type: string, description: Only in the answer that issues it.}
         expires_at: {type: string, description: Of the code.}
+
+    ManagerCodes:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/StoreManager'}}
+
+    TillCode:
+      type: object
+      required: [store, lane, code, expires_at]
+      properties:
+        store: {type: string}
+        lane: {type: integer}
+        code: {type: string}
+        expires_at: {type: string, format: date-time}
+        counter_url: {type: string, description: Where a hosted store serves its API.}
 
     EmployeeList:
       type: object

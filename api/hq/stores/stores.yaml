@@ -100,6 +100,7 @@ paths:
                   minimum: 0
                   maximum: 1439
                   description: Minutes after midnight at which the business day begins.
+                hosted: {$ref: '#/components/schemas/Hosted'}
               additionalProperties: false
       responses:
         '201': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/StoreCode'}}}}
@@ -134,6 +135,7 @@ paths:
               properties:
                 reason: {$ref: '#/components/schemas/Reason'}
                 days: {type: integer, minimum: 1, maximum: 30, default: 7}
+                hosted: {$ref: '#/components/schemas/Hosted'}
                 stores: {type: array, minItems: 1, maxItems: 1000, items: {$ref: '#/components/schemas/ListedStore'}}
               additionalProperties: false
       responses:
@@ -299,6 +301,12 @@ components:
         allows_top_ups: {type: boolean}
         phone: {type: [string, 'null']}
         address: {type: [string, 'null']}
+        hosted_state:
+          type: string
+          enum: [starting, ready, stopped, failed]
+          description: 'Only a hosted store has this and the next two. `stopped`: its host was revoked.'
+        hosted_cause: {type: string, enum: [enrolment, service, certificate, not_running], description: Of `failed`.}
+        counter_url: {type: string}
         mode: {type: [string, 'null']}
         trouble: {type: [string, 'null']}
         mode_since: {type: [string, 'null'], format: date-time}
@@ -338,15 +346,22 @@ components:
               token: {type: string}
               expires_at: {type: string, format: date-time}
               relay_endpoint: {type: string}
+              counter_url: {type: string, description: 'Of a hosted store, in place of `token`.'}
               manager: {type: string}
               manager_staff: {type: string}
               manager_code: {type: string}
 
     StoreCode:
       type: object
-      required: [store, code, expires_at, command, relay_endpoint, relay_key, token]
+      required: [store]
       properties:
         store: {type: string}
+        counter_url: {type: string, description: 'Of a hosted store, which gets no enrolment code.'}
+        name: {type: string, description: The store's.}
+        manager: {type: string, description: 'The name of the first manager, if that gets a code.'}
+        manager_staff: {type: string}
+        manager_code: {type: string}
+        manager_code_ends: {type: string, format: date-time}
         code: {type: string}
         expires_at: {type: string, format: date-time}
         command: {type: string}
@@ -366,7 +381,16 @@ components:
         next: {type: [string, 'null'], description: The cursor of the next page.}
         total:
           type: integer
-          description: The stores on all pages. Only the first page has this field and the following four.
+          description: The stores on all pages. Only the first page has this field and the following five.
+        hosting:
+          type: object
+          description: Whether stores can be hosted.
+          required: [state, store_count, max_count]
+          properties:
+            state: {type: string, enum: ['on', 'off', unresolved]}
+            region: {type: integer, description: Of the relay on HQ's machine.}
+            store_count: {type: integer}
+            max_count: {type: integer}
         entities:
           type: array
           items: {type: string}

@@ -18,6 +18,7 @@
 #include "hq/api/admin/doctor_alerts.h"
 #include "hq/api/admin/doctor_disk.h"
 #include "hq/api/gate.h"
+#include "hq/api/stores/hosted.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/down/down.h"
@@ -391,6 +392,7 @@ static void finish(struct examination *e)
 		check_clocks(h, e->findings);
 		check_regions(h, e->findings);
 		check_stores(h, e->findings);
+		hosted_examine(h, e->findings);
 		check_restored(h, e->findings);
 		check_rules(h, e->findings);
 		check_versions(h, e->findings);

@@ -13,7 +13,8 @@
 
 #include "common/io/log.h"
 #include "hq/core/incarnation_end.h"
-#include "hq/api/gate.h"
+#include "hq/api/stores/hosted.h"
+#include "hq/api/stores/stores.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/incarnations/incarnations.h"
@@ -94,8 +95,9 @@ static bool use_permit(struct ending *x)
 	json_t *terms;
 
 	sodium_bin2hex(key, sizeof(key), x->successor, sizeof(x->successor));
-	terms = json_pack("{s:i, s:s*, s:s*}", "incarnation", (int)s->incarnation, "host",
-			  call_text(x->call, "host"), "sign_key", accepts ? key : NULL);
+	terms = json_pack("{s:i, s:s*, s:s*, s:o*}", "incarnation", (int)s->incarnation, "host",
+			  call_text(x->call, "host"), "sign_key", accepts ? key : NULL, "hosted",
+			  call_bool(x->call, "hosted") ? json_true() : NULL);
 	return api_use_permit(x->call->req, &host_proposals,
 			      accepts ? "accept_host" : "replace_host", s->code, terms,
 			      x->fence.reason);
@@ -104,14 +106,12 @@ static bool use_permit(struct ending *x)
 static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
 {
 	struct ending *x = ctx;
-	const struct hq_stream *s = x->fence.incarnation;
 
 	if (err == 0)
-		json_object_update_new(x->answer,
-				       api_store_code(x->call->h,
-						      streams_find_region(x->call->h, s->region),
-						      s->code, code, expires_ms));
-	answer(x, err, message);
+		api_reply_next_host(x->call, json_incref(x->answer), x->fence.incarnation->region,
+				    code, expires_ms, true);
+	else
+		answer(x, err, message);
 }
 
 /* Why the store cannot get another host; HQ_ERROR_NONE: it can, or needs none. */
@@ -129,6 +129,19 @@ static enum hq_error find_limit(const struct ending *x)
 									    HQ_ERROR_REGION_FULL;
 }
 
+/* Check that the store can get the next host, and use the permit for it. False: the request has been answered. */
+static bool admit_next_host(struct ending *x)
+{
+	const struct hq_stream *s = x->fence.incarnation;
+
+	if (find_limit(x) != HQ_ERROR_NONE) {
+		api_refuse(x->call->req, find_limit(x));
+		return false;
+	}
+	return (!call_bool(x->call, "hosted") || hosted_check_one(x->call, s->code, s->region)) &&
+	       use_permit(x);
+}
+
 static void on_released(void *ctx, int err, const char *message)
 {
 	struct ending *x = ctx;
@@ -139,7 +152,7 @@ static void on_released(void *ctx, int err, const char *message)
 		answer(x, err, message);
 	else if (find_limit(x) != HQ_ERROR_NONE)
 		api_refuse(x->call->req, find_limit(x));
-	else if (!x->fence.is_revoked || use_permit(x))
+	else if (!x->fence.is_revoked || admit_next_host(x))
 		enroll_issue(x->call->h, x->fence.incarnation->region, NULL, &store,
 			     x->fence.reason, on_issued, x);
 }
@@ -148,6 +161,8 @@ static void on_fenced(void *ctx, int err, const char *message)
 {
 	struct ending *x = ctx;
 
+	if (err == 0 && x->verb == END_CLOSE)
+		hosted_withdraw(x->call->h, x->fence.incarnation->code);
 	if (err == 0 && x->releases)
 		incarnations_release(x->call->h, x->fence.incarnation->node, x->incarnation,
 				     x->fence.reason, on_released, x);
@@ -161,9 +176,7 @@ static void fence(struct ending *x)
 				  (x->verb == END_REPLACE && !x->fence.is_revoked);
 
 	/* A working host is not fenced if no other can take its place. A stolen one always is. */
-	if (needs_permit_first && find_limit(x) != HQ_ERROR_NONE)
-		api_refuse(x->call->req, find_limit(x));
-	else if (!needs_permit_first || use_permit(x))
+	if (!needs_permit_first || admit_next_host(x))
 		incarnations_fence(x->call->h, &x->fence, on_fenced, x);
 }
 

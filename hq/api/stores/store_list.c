@@ -15,6 +15,7 @@
 #include "common/io/staff.h"
 #include "common/io/xalloc.h"
 #include "hq/api/repository.h"
+#include "hq/api/stores/hosted.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/db/sqljson.h"
@@ -57,10 +58,13 @@ static json_t *issue(struct call *c, json_t *store, json_t *item)
 	sqljson_set(row, json_pack("{s:o, s:o, s:o}", "code_id", sqljson_bytea(id, sizeof(id)),
 				   "secret", sqljson_bytea(s.code.secret, sizeof(s.code.secret)),
 				   "code_hash", sqljson_bytea(hash, sizeof(hash))));
-	sqljson_set(item, json_pack("{s:s, s:o, s:s, s:s, s:s}", "token", s.token, "expires_at",
-				    api_time(call_int(c, "expires_ms")), "relay_endpoint",
-				    region->enroll_endpoint, "manager_staff", staff, "manager_code",
-				    s.manager_code));
+	sqljson_set(item,
+		    json_pack("{s:o, s:s, s:s}", "expires_at", api_time(call_int(c, "expires_ms")),
+			      "manager_staff", staff, "manager_code", s.manager_code));
+	sqljson_set(item, call_bool(c, "hosted") ?
+				  json_pack("{s:s}", "code", s.text) :
+				  json_pack("{s:s, s:s}", "token", s.token, "relay_endpoint",
+					    region->enroll_endpoint));
 	sodium_memzero(&s, sizeof(s));
 	return row;
 }
@@ -75,20 +79,40 @@ static void reply(struct call *c, int status)
 		(void)json_array_append(items, item);
 	}
 	answer = json_pack("{s:o}", "items", items);
-	repository_add_command(c->h, "tributary-store", answer);
+	if (!call_bool(c, "hosted"))
+		repository_add_command(c->h, "tributary-store", answer);
 	api_reply(c->req, status, answer);
+}
+
+/* Move the enrolment codes of hosted stores from the answer to trib-hosted (HS2). False: the request is answered. */
+static bool hand_over(struct call *c)
+{
+	const char *store;
+	json_t *item;
+
+	json_object_foreach(c->state, store, item)
+	{
+		const char *code = json_text_or_null(item, "code");
+
+		if (json_object_get(item, "token") != NULL)
+			hosted_withdraw(c->h, store);
+		if (code != NULL && !hosted_request(c, store, code, item))
+			return false;
+		(void)json_object_del(item, "code");
+	}
+	return true;
 }
 
 static void on_rows(struct book_op *op, const PGresult *rows)
 {
 	struct call *c = op->ctx;
 
-	if (PQfnumber(rows, "manager") != ISSUE_MANAGER_CODES_MANAGER)
+	if (PQfnumber(rows, "manager") != LIST_MANAGERS_MANAGER)
 		return;
 	for (int i = 0; i < PQntuples(rows); i++)
-		(void)json_object_set_new(
-			json_object_get(c->state, pg_text(rows, i, ISSUE_MANAGER_CODES_CODE)),
-			"manager", api_text(rows, i, ISSUE_MANAGER_CODES_MANAGER));
+		(void)json_object_set_new(json_object_get(c->state,
+							  pg_text(rows, i, LIST_MANAGERS_CODE)),
+					  "manager", api_text(rows, i, LIST_MANAGERS_MANAGER));
 }
 
 static void on_done(struct book_op *op, int err, const char *message)
@@ -98,7 +122,8 @@ static void on_done(struct book_op *op, int err, const char *message)
 	if (err == 0) {
 		FAULT_POINT("enroll_list.after_commit");
 		relays_directory_changed(c->h);
-		reply(c, 201);
+		if (hand_over(c))
+			reply(c, 201);
 	} else if (err == ERR_STATE) {
 		api_refuse(c->req, HQ_ERROR_LIST_OUTDATED);
 	} else {
@@ -128,8 +153,8 @@ static void submit(struct call *c, const json_t *fresh)
 	    api_add_statement(op, STATEMENT(name_stores), -1) &&
 	    api_add_statement(op, STATEMENT(end_secrets), -1) &&
 	    api_add_statement(op, STATEMENT(add_codes), n) &&
-	    api_add_statement(op, STATEMENT(add_managers), -1) &&
-	    api_add_statement(op, STATEMENT(issue_manager_codes), n))
+	    api_add_statement(op, STATEMENT(issue_manager_codes), n) &&
+	    api_add_statement(op, STATEMENT(list_managers), n))
 		book_submit(c->h->book, op);
 }
 
@@ -175,7 +200,7 @@ static bool check_region(struct call *c, const json_t *fresh, size_t i)
 	}
 	if (!api_check_relay(c, region))
 		return false;
-	if (!has_address(streams_find_region(c->h, region))) {
+	if (!call_bool(c, "hosted") && !has_address(streams_find_region(c->h, region))) {
 		char number[12];
 
 		snprintf(number, sizeof(number), "%d", region);
@@ -217,6 +242,8 @@ static bool examine(struct call *c, const PGresult *rows, json_t *fresh)
 		api_refuse(c->req, HQ_ERROR_CHAIN_FULL);
 		return false;
 	}
+	if (json_array_size(fresh) > 0 && call_bool(c, "hosted") && !hosted_check(c, fresh))
+		return false;
 	for (size_t i = 0; i < json_array_size(fresh); i++)
 		if (!check_region(c, fresh, i))
 			return false;

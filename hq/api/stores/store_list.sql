@@ -61,25 +61,18 @@ SELECT l.code_id, l.secret, s.region, s.store, @reason, now() + @days::int * int
 FROM jsonb_to_recordset(@list::jsonb) AS l(store text, code_id bytea, secret bytea)
 JOIN trib.store s ON s.code = l.store
 
--- name: add_managers(list, rights, now_ms)
--- Adds each manager who is not there yet. If one cannot be added, issue_manager_codes returns no row for that store.
-SELECT trib.change_staff(
-	s.store, l.manager_staff, 'add',
-	jsonb_build_object('name', coalesce(l.manager, '店长 Manager'), 'rights', @rights::jsonb), @now_ms::bigint
-)
-FROM jsonb_to_recordset(@list::jsonb) AS l(store text, manager text, manager_staff text)
-JOIN trib.store s ON s.code = l.store
-WHERE NOT EXISTS (SELECT FROM trib.staff e WHERE e.store = s.store AND e.staff = l.manager_staff)
-
--- name: issue_manager_codes(list, expires_ms, now_ms)
--- columns: code, manager
+-- name: issue_manager_codes(list, rights, expires_ms, now_ms)
 -- Returns a row for each store whose manager has got the code.
-SELECT s.code, c.employee->>'name' AS manager
+SELECT s.code
 FROM jsonb_to_recordset(@list::jsonb) AS l(store text, manager text, manager_staff text, code_hash text)
 JOIN trib.store s ON s.code = l.store
-CROSS JOIN LATERAL trib.change_staff(
-	s.store, l.manager_staff, 'code',
-	jsonb_build_object('name', l.manager, 'code_hash', l.code_hash, 'code_expires_ms', @expires_ms::bigint),
-	@now_ms::bigint
-) c
-WHERE c.error IS NULL
+WHERE trib.give_manager_code(
+	s.store, l.manager_staff, l.manager, @rights::jsonb, l.code_hash, @expires_ms::bigint, @now_ms::bigint
+)
+
+-- name: list_managers(list)
+-- columns: code, manager
+SELECT s.code, e.name AS manager
+FROM jsonb_to_recordset(@list::jsonb) AS l(store text, manager_staff text)
+JOIN trib.store s ON s.code = l.store
+JOIN trib.staff e ON e.store = s.store AND e.staff = l.manager_staff

@@ -1,6 +1,7 @@
 /* Admin API: moves a store to another region, and removes one that never had a host. Called by
  * gate.c. */
 #include "common/io/log.h"
+#include "hq/api/stores/hosted.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"
@@ -50,6 +51,8 @@ static enum hq_error conflict_of_move(const struct call *c)
 	const struct hq_region *to = streams_find_region(c->h, region);
 	size_t bytes = 0;
 
+	if (hosted_has(c->h, call_text(c, "store")))
+		return HQ_ERROR_STORE_IS_HOSTED;
 	if (to == NULL || to->listen_endpoint[0] == '\0')
 		return HQ_ERROR_TARGET_HAS_NO_RELAY;
 	for (const struct hq_stream *s = newest_incarnation(c); s != NULL; s = s->older) {
@@ -129,6 +132,7 @@ static void on_removed(struct book_op *op, int err, const char *message)
 
 	if (!check_done(c, err, message))
 		return;
+	hosted_withdraw(c->h, call_text(c, "store"));
 	log_event(LOG_LEVEL_NOTICE, "store_removed", "store=%s", call_text(c, "store"));
 	call_reply(c, json_pack("{s:s, s:s}", "store", call_text(c, "store"), "state", "removed"));
 }

@@ -7,7 +7,9 @@
 
 #include "common/io/encode.h"
 #include "common/io/enroll/enroll_token.h"
+#include "common/io/json_text.h"
 #include "hq/api/repository.h"
+#include "hq/api/stores/hosted.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/clock.h"
 #include "hq/io/relays/enrolment.h"
@@ -111,8 +113,19 @@ static json_t *store_json(struct call *c, const PGresult *r, int row)
 	return o;
 }
 
+/* `hosted` is what hosted_read() has returned. */
+static void add_hosted(json_t *store, const json_t *hosted)
+{
+	json_t *facts =
+		json_object_get(json_object_get(hosted, "stores"), json_text(store, "store"));
+
+	if (facts != NULL)
+		(void)json_object_update(store, facts);
+}
+
 static void on_listed(struct call *c, const PGresult *rows)
 {
+	const json_t *hosted = call_own_json(c, hosted_read(c->h));
 	json_t *page;
 
 	if (pg_null(rows, 0, STORES_STORE))
@@ -123,6 +136,10 @@ static void on_listed(struct call *c, const PGresult *rows)
 	if (!pg_null(rows, 0, STORES_SUMMARY))
 		(void)json_object_update_new(page,
 					     json_loads(pg_text(rows, 0, STORES_SUMMARY), 0, NULL));
+	if (!pg_null(rows, 0, STORES_SUMMARY))
+		(void)json_object_set(page, "hosting", json_object_get(hosted, "hosting"));
+	for (size_t i = 0; i < json_array_size(json_object_get(page, "items")); i++)
+		add_hosted(json_array_get(json_object_get(page, "items"), i), hosted);
 	call_reply(c, page);
 }
 
@@ -151,7 +168,10 @@ void call_list_stores(struct call *c)
 
 static void on_found(struct call *c, const PGresult *rows)
 {
-	call_reply(c, store_json(c, rows, 0));
+	json_t *store = store_json(c, rows, 0);
+
+	add_hosted(store, call_own_json(c, hosted_read(c->h)));
+	call_reply(c, store);
 }
 
 void call_show_store(struct call *c)
@@ -161,8 +181,8 @@ void call_show_store(struct call *c)
 
 /* ---- enrolment ---- */
 
-json_t *api_store_code(const struct hqd *h, const struct hq_region *region, const char *store,
-		       const char *code, int64_t expires_ms)
+static json_t *token_json(const struct hqd *h, const struct hq_region *region, const char *store,
+			  const char *code, int64_t expires_ms)
 {
 	char key[Z85_TEXT_BYTES], command[512], token[ENROLL_TOKEN_TEXT_BYTES];
 	json_t *o;
@@ -182,6 +202,28 @@ json_t *api_store_code(const struct hqd *h, const struct hq_region *region, cons
 	return o;
 }
 
+void api_reply_next_host(struct call *c, json_t *answer, int32_t region, const char *code,
+			 int64_t expires_ms, bool had_host)
+{
+	bool is_hosted = call_bool(c, "hosted");
+	bool is_restore = api_caller(c->req)->command == ROUTE_RESTORE;
+	const char *store = call_text(c, "store");
+
+	call_own_json(c, answer);
+	if (is_hosted && !hosted_request(c, store, code, answer))
+		return;
+	if (!is_hosted && !is_restore) /* a restore enrols this machine's stores again itself */
+		hosted_withdraw(c->h, store);
+	if (!is_hosted)
+		(void)json_object_update_new(answer,
+					     token_json(c->h, streams_find_region(c->h, region),
+							store, code, expires_ms));
+	if (is_hosted || had_host)
+		api_reply_with_manager(c, json_incref(answer));
+	else
+		call_reply(c, json_incref(answer));
+}
+
 static void on_issued(void *ctx, int err, const char *message, const char *code, int64_t expires_ms)
 {
 	struct call *c = ctx;
@@ -189,8 +231,8 @@ static void on_issued(void *ctx, int err, const char *message, const char *code,
 
 	if (err == 0 && region != NULL) {
 		relays_directory_changed(c->h);
-		call_reply(c,
-			   api_store_code(c->h, region, call_text(c, "store"), code, expires_ms));
+		api_reply_next_host(c, json_pack("{s:s}", "store", call_text(c, "store")),
+				    region->region, code, expires_ms, false);
 	} else if (err == ERR_STATE) {
 		api_refuse(c->req, HQ_ERROR_STORE_ENROLLED);
 	} else if (err == ERR_INVALID) {
@@ -281,7 +323,8 @@ void call_enroll_store(struct call *c)
 		api_refuse(c->req, HQ_ERROR_STORE_ENROLLED);
 	else if (!streams_has_room(c->h, 1))
 		api_refuse(c->req, HQ_ERROR_CHAIN_FULL);
-	else if (relay_is_ready(c, region) &&
+	else if ((!call_bool(c, "hosted") || hosted_check_one(c, store.code, region)) &&
+		 relay_is_ready(c, region) &&
 		 api_use_permit(c->req, &host_proposals, "enroll_store", store.code,
 				api_terms_of(c), reason))
 		enroll_issue(c->h, region, NULL, &store, reason, on_issued, c);

@@ -14,6 +14,15 @@ bool api_add_statement(struct book_op *op, struct statement s, int want_rows);
 /* Check that the region has a relay whose addresses HQ knows. False: the request has been answered. */
 bool api_check_relay(struct call *c, int32_t region);
 
+/* Answer with the enrolment code of a store's next host, and the fields of `answer`, which this takes. With the argument
+ * `hosted`, the code goes to trib-hosted instead. A hosted store, and one that `had_host`, also get a manager's code. */
+void api_reply_next_host(struct call *c, json_t *answer, int32_t region, const char *code,
+			 int64_t expires_ms, bool had_host);
+
+/* counter_codes.c: add a code for the first manager of the answer's `store`, and answer. Takes the answer. With the
+ * argument `hosted`, a store without a manager gets one. */
+void api_reply_with_manager(struct call *c, json_t *answer);
+
 /* Answer that the argument `time_zone` names no time zone. */
 void api_refuse_time_zone(struct call *c);
 

@@ -306,7 +306,7 @@ const struct proposal_kind relay_proposals = {
 const struct proposal_kind staff_proposals = {
 	.name = "staff",
 	.rights = RIGHT_STORES,
-	.actions = (const char *const[]){ "staff_code", NULL },
+	.actions = (const char *const[]){ "staff_code", "manager_codes", "till_code", NULL },
 	.carry_out = permits_grant,
 };
 

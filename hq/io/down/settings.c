@@ -123,6 +123,8 @@ struct staff_message {
 	Trib__V1__StoreStaff list;
 	Trib__V1__Employee *pointers[EMPLOYEES_MAX], employees[EMPLOYEES_MAX];
 	uint8_t code_hashes[EMPLOYEES_MAX][STAFF_CODE_HASH_BYTES];
+	Trib__V1__TillCode till;
+	uint8_t till_hash[STAFF_CODE_HASH_BYTES];
 };
 
 static char *text_or_null(const json_t *object, const char *name)
@@ -149,6 +151,23 @@ static void read_employee(const json_t *row, Trib__V1__Employee *ret, uint8_t *r
 	ret->code_expires_ms = json_integer_value(json_object_get(row, "code_expires_ms"));
 }
 
+/* False: there is none. */
+static bool read_till_code(const json_t *row, Trib__V1__TillCode *ret, uint8_t *ret_code_hash)
+{
+	const char *hex = json_text(row, "code_hash");
+
+	trib__v1__till_code__init(ret);
+	ret->code_hash = (ProtobufCBinaryData){ STAFF_CODE_HASH_BYTES, ret_code_hash };
+	ret->expires_ms = json_integer_value(json_object_get(row, "expires_ms"));
+	ret->lane = (uint32_t)json_integer_value(json_object_get(row, "lane"));
+	ret->label = (char *)(uintptr_t)json_text(row, "label");
+	ret->is_manager = json_is_true(json_object_get(row, "manager"));
+	ret->has_daily_numbers = strcmp(json_text(row, "numbers"), "daily") == 0;
+	ret->has_chain_prices = strcmp(json_text(row, "prices"), "chain") == 0;
+	return hex[0] != '\0' && sodium_hex2bin(ret_code_hash, STAFF_CODE_HASH_BYTES, hex,
+						strlen(hex), NULL, NULL, NULL) == 0;
+}
+
 /* Read what trib.staff_of_host() has returned. The result is valid until the next call. */
 static Trib__V1__StoreStaff *read_staff(const json_t *staff)
 {
@@ -160,6 +179,8 @@ static Trib__V1__StoreStaff *read_staff(const json_t *staff)
 	m.list.name_en = text_or_null(staff, "name_en");
 	m.list.phone = text_or_null(staff, "phone");
 	m.list.employees = m.pointers;
+	if (read_till_code(json_object_get(staff, "till_code"), &m.till, m.till_hash))
+		m.list.till_code = &m.till;
 	for (size_t i = 0; i < json_array_size(rows) && i < EMPLOYEES_MAX; i++) {
 		read_employee(json_array_get(rows, i), &m.employees[i], m.code_hashes[i]);
 		m.pointers[m.list.n_employees++] = &m.employees[i];
