@@ -32,6 +32,7 @@ subdir('system/completion')
 subdir('system/systemd')
 subdir('system/alerts')
 subdir('system/backup')
+subdir('system/hosted')
 subdir('system/upgrade')
 if get_option('b_sanitize') == 'none'
   subdir('system/man')

@@ -1,5 +1,6 @@
 #include "hq/setup/domain.h"
 
+#include <ctype.h>
 #include <curl/curl.h>
 #include <errno.h>
 #include <stdio.h>
@@ -11,6 +12,7 @@
 #include "common/io/file.h"
 #include "common/io/formats/text.h"
 #include "common/io/http/http_server.h"
+#include "common/io/json_text.h"
 #include "common/io/xalloc.h"
 #include "hq/setup/config_file.h"
 #include "hq/setup/machine.h"
@@ -28,15 +30,20 @@ static const char drop_in[] = "# Written by trib-hq setup.\n"
 			      "ExecStart=\n"
 			      "ExecStart=" CADDY " run --config " CONFIG_DIR "/" CADDYFILE "\n"
 			      "ExecReload=\n"
+			      "ExecReload=" CADDY " reload --config " CONFIG_DIR "/" CADDYFILE "\n"
+			      "RuntimeDirectory=caddy\n"
+			      "RuntimeDirectoryMode=0700\n"
 			      "Restart=always\n"
 			      "RestartSec=2s\n";
 
-/* Any local user could reconfigure Caddy by its admin API, and then read the console's traffic. HQ's own certificate
- * needs no check on loopback. The daemons close idle connections, which would fail a POST that reuses one. */
+/* Whoever reaches Caddy's admin API can read the console's traffic, so only Caddy's own user does. That API lets
+ * trib-hosted add a store without interrupting the others. HQ's own certificate needs no check on loopback.
+ * The daemons close idle connections, which would fail a POST that reuses one. */
 static const char caddyfile[] =
 	"# Written by trib-hq setup. Put global options of your own, such as email, into caddy-options.\n"
 	"{\n"
-	"\tadmin off\n"
+	"\tadmin unix//run/caddy/admin.sock\n"
+	"\tgrace_period 15s\n"
 	"\tservers {\n"
 	"\t\ttimeouts {\n"
 	"\t\t\tread_header 10s\n"
@@ -45,6 +52,8 @@ static const char caddyfile[] =
 	"\t}\n"
 	"\timport " CONFIG_DIR "/caddy-options*\n"
 	"}\n"
+	"\n"
+	"import " CONFIG_DIR "/caddy-sites*\n"
 	"\n"
 	"%s {\n"
 	"\treverse_proxy https://127.0.0.1:7405 {\n"
@@ -95,6 +104,20 @@ static int check_name(const char *name, const char *option)
 	return ERR_INVALID;
 }
 
+/* trib-hosted tries the same name, which only a wildcard has. */
+static int check_wildcard(const char *domain)
+{
+	char name[TEXT_BYTES];
+
+	snprintf(name, sizeof(name), "s-any.%s", domain);
+	if (machine_resolves(name))
+		return 0;
+	machine_say(T("hosted stores need the DNS record *.%s, with this machine's public address",
+		      "云端门店需要解析记录 *.%s，请先将它指向本机的公网地址"),
+		    domain);
+	return ERR_INVALID;
+}
+
 static bool is_port_taken(uint16_t port)
 {
 	char why[HTTP_ERROR_BYTES];
@@ -127,7 +150,7 @@ int domain_check(struct plan *p)
 	const char **domain = &p->values[PLAN_DOMAIN], **page = &p->values[PLAN_PAGE_DOMAIN];
 	bool has_page = p->has_crm || services_is_enrolled(&local_crm);
 
-	if (*domain == NULL && is_ours() && (p->has_crm || *page != NULL))
+	if (*domain == NULL && is_ours() && (p->has_crm || p->has_hosting || *page != NULL))
 		*domain = config_file_get(local_hq.config, "console_domain");
 	if (*domain != NULL && *page == NULL && has_page)
 		*page = choose_page_domain(*domain);
@@ -137,6 +160,12 @@ int domain_check(struct plan *p)
 			  "--page-domain 须与 --crm 和 --domain 一起使用，且不能与 --domain 相同"));
 		return ERR_INVALID;
 	}
+	if (p->has_hosting && *domain == NULL) {
+		machine_say(T("--hosted needs --domain", "--hosted 须与 --domain 一起使用"));
+		return ERR_INVALID;
+	}
+	if (p->has_hosting && check_wildcard(*domain) < 0)
+		return ERR_INVALID;
 	if (*domain != NULL && has_own_proxy()) {
 		machine_say(T(
 			"--domain needs ports 80 and 443 for itself, and the defaults of tls_listen, public_listen "
@@ -163,6 +192,28 @@ int domain_configure(const struct plan *p)
 	snprintf(url, sizeof(url), HTTPS "%s", page);
 	return services_configure(&local_crm, WORDS("public_listen", PAGE_LISTEN, "public_url", url,
 						    "trusted_proxies", "127.0.0.1"));
+}
+
+int domain_name_counter(const struct plan *p)
+{
+	char name[TEXT_BYTES];
+	json_t *health;
+
+	if (p->values[PLAN_DOMAIN] == NULL || !services_is_enrolled(&local_store))
+		return 0;
+	health = services_poll(&local_store, "/v1/health");
+	snprintf(name, sizeof(name), "s%s.%s", json_text(health, "store"), p->values[PLAN_DOMAIN]);
+	for (char *c = name; *c != '\0'; c++)
+		*c = (char)tolower((unsigned char)*c);
+	json_decref(health);
+	if (health != NULL && strchr(name, '_') == NULL && machine_resolves(name))
+		return services_configure(&local_store, WORDS("counter_domain", name,
+							      "trusted_proxies", "127.0.0.1"));
+	machine_say(
+		T("the counter of this machine's store gets no public name, because %s does not resolve",
+		  "域名 %s 无法解析，本机门店的收银端不会使用公网域名"),
+		name);
+	return 0;
 }
 
 /* Whether this machine shows a certificate for the name that browsers trust. */
@@ -214,17 +265,28 @@ int domain_start(const struct plan *p)
 			      "caddy", "ca-certificates"),
 			NULL) < 0)
 		return ERR_IO;
-	return write_files(domain, page) < 0 ? ERR_IO : machine_start("caddy", true);
+	if (write_files(domain, page) < 0 || machine_start("caddy", true) < 0 ||
+	    machine_start("trib-hosted.timer", false) < 0 ||
+	    machine_start("trib-hosted.path", false) < 0)
+		return ERR_IO;
+	(void)!machine_run(NULL, WORDS("systemctl", "start", "trib-hosted.service"), NULL);
+	return 0; /* HQ's doctor reports a store that has failed */
 }
 
 int domain_wait(const struct plan *p)
 {
 	const char *domain = p->values[PLAN_DOMAIN], *page = p->values[PLAN_PAGE_DOMAIN];
+	char *counter;
+	bool has_all;
 
 	if (domain == NULL)
 		return 0;
-	if (machine_wait("caddy", has_certificate, domain) == 0 &&
-	    (page == NULL || machine_wait("caddy", has_certificate, page) == 0))
+	counter = config_file_get(local_store.config, "counter_domain");
+	has_all = machine_wait("caddy", has_certificate, domain) == 0 &&
+		  (page == NULL || machine_wait("caddy", has_certificate, page) == 0) &&
+		  (counter == NULL || machine_wait("caddy", has_certificate, counter) == 0);
+	free(counter);
+	if (has_all)
 		return 0;
 	return machine_fail(T(
 		"there is no certificate yet. Ports 80 and 443 must lead from the Internet to this "

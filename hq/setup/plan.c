@@ -31,14 +31,14 @@
 
 static const char help_en[] =
 	"usage: trib-hq setup --name NAME --address HOST --time-zone ZONE [--all-in-one] [--crm]\n"
-	"                     [--backup TARGET] [--domain NAME]\n"
+	"                     [--backup TARGET] [--domain NAME] [--hosted]\n"
 	"\n"
 	"Sets up a new chain on this machine: creates the database, starts HQ and the hourly backup, and\n"
 	"prints the console's address, the first invitation and the recovery key. Run it as root. On a\n"
 	"terminal it asks for the first three values and the backup's target. After a failure, run it again.\n"
 	"\n"
-	"On a chain that is in use, run it with --crm, --address, --domain or --backup to add or change\n"
-	"only that. If a change needs approval, setup proposes it, and continues when you run it again.\n"
+	"On a chain that is in use, run it with --crm, --hosted, --address, --domain or --backup to add or\n"
+	"change only that. If a change needs approval, setup proposes it, and continues when you run it again.\n"
 	"\n"
 	"  --name NAME        the chain's name\n"
 	"  --address HOST     the name or IP address by which others reach this machine\n"
@@ -49,6 +49,8 @@ static const char help_en[] =
 	"  --crm              add a relay, trib-crm and the store ONLINE\n"
 	"  --domain NAME      serve the console at https://NAME, by Caddy, with a public certificate\n"
 	"  --page-domain NAME  the same for the member's page; default: m. before the domain\n"
+	"  --hosted           add a relay for stores whose agents run on this machine; needs --domain,\n"
+	"                     and a DNS record *.NAME\n"
 	"  --store CODE       the code of the store of --all-in-one; default: 0101\n"
 	"  --entity NAME      the stores' legal entity, which cannot be changed later; default: default\n"
 	"  --user NAME        the first user, who approves and manages users; default: owner\n"
@@ -59,12 +61,12 @@ static const char help_en[] =
 
 static const char help_zh[] =
 	"用法：trib-hq setup --name NAME --address HOST --time-zone ZONE [--all-in-one] [--crm]\n"
-	"                    [--backup TARGET] [--domain NAME]\n"
+	"                    [--backup TARGET] [--domain NAME] [--hosted]\n"
 	"\n"
 	"在本机搭建一套新的连锁系统：创建数据库，启动总部和每小时的备份，并给出管理后台地址、第一个邀请码和\n"
 	"恢复密钥。须以 root 运行。在终端上运行时会询问前三项和备份位置。失败后可再次执行。\n"
 	"\n"
-	"对已在使用的连锁，可带上 --crm、--address、--domain 或 --backup 再次执行，只添加或更改这一项。\n"
+	"对已在使用的连锁，可带上 --crm、--hosted、--address、--domain 或 --backup 再次执行，只添加或更改这一项。\n"
 	"需要审批的更改会先提交申请，批准后再次执行即可继续。\n"
 	"\n"
 	"  --name NAME        连锁名称\n"
@@ -76,6 +78,7 @@ static const char help_zh[] =
 	"  --crm              同时搭建中继、客户关系服务 trib-crm 和门店 ONLINE\n"
 	"  --domain NAME      通过 Caddy 在 https://NAME 提供管理后台，并自动申请证书\n"
 	"  --page-domain NAME  会员中心的域名，默认是在上述域名前加 m.\n"
+	"  --hosted           搭建中继，以便在本机运行云端门店；须有 --domain 和解析记录 *.NAME\n"
 	"  --store CODE       --all-in-one 所建门店的编号，默认 0101\n"
 	"  --entity NAME      门店的法人主体，日后不能更改，默认 default\n"
 	"  --user NAME        第一个用户（运营角色），默认 owner\n"
@@ -200,9 +203,10 @@ static int refuse_usage(void)
 
 int plan_parse(int argc, char **argv, struct plan *ret)
 {
-	struct option options[PLAN_VALUES + 6] = {
+	struct option options[PLAN_VALUES + 7] = {
 		[PLAN_VALUES] = { "all-in-one", no_argument, NULL, 'a' },
 		{ "crm", no_argument, NULL, 'c' },
+		{ "hosted", no_argument, NULL, 's' },
 		{ "lang", required_argument, NULL, 'l' },
 		{ "output", required_argument, NULL, 'o' },
 		{ "help", no_argument, NULL, 'h' },
@@ -219,6 +223,7 @@ int plan_parse(int argc, char **argv, struct plan *ret)
 			ret->values[c] = optarg;
 		ret->has_store |= c == 'a';
 		ret->has_crm |= c == 'c';
+		ret->has_hosting |= c == 's';
 		wants_help |= c == 'h';
 		is_wrong |= c == '?'; /* getopt has printed the error */
 		lang = c == 'l' ? optarg : lang;
@@ -283,6 +288,7 @@ int plan_resume(struct plan *p)
 	}
 	p->has_store |= record_get("all-in-one") != NULL;
 	p->has_crm |= record_get("crm") != NULL;
+	p->has_hosting |= record_get("hosted") != NULL;
 	return 0;
 }
 
@@ -292,6 +298,7 @@ int plan_save(const struct plan *p)
 		record_set(values[v].option, v != PLAN_PAGE_DOMAIN ? p->values[v] : NULL);
 	record_set("all-in-one", p->has_store ? "yes" : NULL);
 	record_set("crm", p->has_crm ? "yes" : NULL);
+	record_set("hosted", p->has_hosting ? "yes" : NULL);
 	return record_save();
 }
 

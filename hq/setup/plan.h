@@ -27,8 +27,15 @@ struct plan {
 	const char *values[PLAN_VALUES];
 	bool is_live; /* the chain is in use, and setup only adds to it */
 	bool has_store, has_crm; /* these are to be added */
+	bool has_hosting; /* a relay is to be added, for hosted stores */
 	bool is_json;
 };
+
+/* Whether the plan adds a relay to this machine, unless it has one. */
+static inline bool plan_has_relay(const struct plan *p)
+{
+	return p->has_store || p->has_crm || p->has_hosting;
+}
 
 /* Whether the machine has the package of time zones. Without it, plan_parse() accepts any zone. */
 bool plan_has_zones(void);

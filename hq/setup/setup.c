@@ -35,9 +35,9 @@
 static void list_services(const struct plan *p, const struct local_service *ret[SERVICES_MAX + 1])
 {
 	*ret++ = &local_hq;
-	if (p->has_store || p->has_crm)
+	if (plan_has_relay(p))
 		*ret++ = &local_relay;
-	if (p->has_store)
+	if (p->has_store || p->has_hosting) /* hosted stores need its package */
 		*ret++ = &local_store;
 	if (p->has_crm) {
 		*ret++ = &local_online;
@@ -173,7 +173,7 @@ static int check_machine(const struct plan *p)
 	if (p->has_crm && check_default(&local_crm, "online", local_online.listen) < 0)
 		return ERR_IO;
 	if (p->is_live)
-		return p->has_crm ? check_packages(services) : 0;
+		return plan_has_relay(p) ? check_packages(services) : 0;
 	if (check_default(&local_hq, "dual_approval", "yes") < 0 || check_packages(services) < 0 ||
 	    check_room(DATABASE_DIR) < 0 || database_find_books(&has_books) < 0)
 		return ERR_IO;
@@ -249,6 +249,10 @@ static void print_text(const struct plan *p, const json_t *r)
 			 "店长码    %s\n"
 			 "请在收银端输入店长码并设置密码。店长码 7 天内有效，只能使用一次。\n"),
 		       json_text(r, "store"), json_text(r, "manager_code"));
+	if (p->has_hosting)
+		fputs(T("\nIn the console, under Stores, you can now add stores in the cloud.\n",
+			"\n现在可以在管理后台的“门店”中添加云端门店。\n"),
+		      stdout);
 	if (p->has_crm)
 		fputs(T("\ntrib-crm runs. The console has its pages under CRM.\n",
 			"\n客户关系服务（trib-crm）已启用，见管理后台的“客户关系”。\n"),

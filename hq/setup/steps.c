@@ -376,12 +376,16 @@ static int add_store(const struct plan *p, json_t *result)
 static void show_counter(const struct plan *p, json_t *result)
 {
 	const struct local_service *s = &local_store;
-	char at[ENDPOINT_BYTES];
+	char at[ENDPOINT_BYTES], *domain;
 
 	if (!services_is_enrolled(s) || !has_counter())
 		return;
+	domain = config_file_get(s->config, "counter_domain");
 	put_url(result, "counter", "https",
-		move_endpoint(s, "counter_listen", plan_counter_host(p), COUNTER_PORT, at));
+		domain != NULL ?
+			domain :
+			move_endpoint(s, "counter_listen", plan_counter_host(p), COUNTER_PORT, at));
+	free(domain);
 	put_url(result, "local_counter", "http", s->listen);
 }
 
@@ -553,7 +557,7 @@ static int add_user(const struct plan *p, json_t *result)
 /* Add what the plan has of relay, store and trib-crm, and restart the others if their settings have changed. */
 static int add_services(const struct plan *p, json_t *result)
 {
-	int r = p->has_store || p->has_crm ? add_relay(p) : 0;
+	int r = plan_has_relay(p) ? add_relay(p) : 0;
 	char path[PATH_MAX];
 
 	if (r == 0 && p->has_store)
@@ -564,7 +568,7 @@ static int add_services(const struct plan *p, json_t *result)
 		r = disable(&local_store);
 	if (r == 0 && p->has_crm)
 		r = add_crm(p);
-	if (r == ERR_IO || services_refresh(&local_relay) < 0 ||
+	if (r == ERR_IO || domain_name_counter(p) < 0 || services_refresh(&local_relay) < 0 ||
 	    services_refresh(&local_store) < 0 || services_refresh(&local_crm) < 0)
 		return ERR_IO;
 	show_counter(p, result);

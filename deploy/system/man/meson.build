@@ -16,6 +16,8 @@ custom_target('man_upgrade', input: 'trib-upgrade.8.in', output: 'trib-upgrade.8
   command: page + [trib_upgrade], install: true, install_dir: mandir / 'man8')
 custom_target('man_alerts', input: 'trib-alerts.8.in', output: 'trib-alerts.8', capture: true,
   command: page + [trib_alerts], install: true, install_dir: mandir / 'man8')
+custom_target('man_hosted', input: 'trib-hosted.8.in', output: 'trib-hosted.8', capture: true,
+  command: page + [trib_hosted], install: true, install_dir: mandir / 'man8')
 custom_target('man_tribctl', input: 'tribctl.1.in', output: 'tribctl.1', capture: true,
   command: page + [tribctl], install: true, install_dir: mandir / 'man1')
 install_man('trib-backup.8')

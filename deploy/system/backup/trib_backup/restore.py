@@ -625,7 +625,7 @@ def pair_crm(crm, online):
 
 
 def restore_store(hq, token, store, record):
-    """Returns (the store's code, its manager's code or None), or None."""
+    """Returns (the store's code, its manager's code or None, its counter's public name or None), or None."""
     if not replace_host(hq, token, store, record):
         return None
     code, manager_code = record["hosts"][store.unit]["store"], None
@@ -637,7 +637,7 @@ def restore_store(hq, token, store, record):
     for crm in services.find_all():
         if crm.kind == "crm" and crm.is_enrolled() and crm.settings.get("online") == store.listen:
             pair_crm(crm, store)
-    return code, manager_code
+    return code, manager_code, store.settings.get("counter_domain")
 
 
 def wait_for_crm(crm, record):
@@ -659,7 +659,8 @@ def start_others(record):
         if crm.kind == "crm" and crm.is_enrolled():
             start(crm.unit)
             is_in_backup = any(s["unit"] == crm.unit for s in record["manifest"]["services"])
-            if is_in_backup and all(record["hosts"].values()) and not record["newer"]:
+            unserved = [unit for unit, host in record["hosts"].items() if host is None and "@" not in unit]
+            if is_in_backup and not unserved:
                 wait_for_crm(crm, record)
             else:  # an unfinished restore would prevent all backups
                 say(f"warning: {crm.unit} may be newer than these books. Afterwards, run: trib-hq setup --crm",

@@ -84,18 +84,24 @@ def print_quarantined(hq, dumped_at):
 
 
 def print_result(hq, record, stores):
-    """`stores` has the code and the manager's code of each store that has got a new host."""
+    """`stores` has what restore_store() has returned for each store that has got a new host."""
     manifest = record["manifest"]
     files_at = local_time(manifest["at"])
     at = local_time(manifest["books"]["at"]) if record["has_dump"] else tr("the last commit", "最后一次提交")
     print(tr("\nHQ is restored. Keep the old machine switched off.", "\n总部已恢复。请勿再开启原来的机器。"))
-    for code, manager_code in stores:
-        if manager_code is not None:
-            print(tr(f"\nStore           {code}\nManager's code  {manager_code}\n"
-                     "Enter the code at the counter, and choose a PIN. Then set the staff's PINs, and pair other "
-                     "tills again.",
-                     f"\n门店      {code}\n店长码    {manager_code}\n"
-                     "请在收银端输入店长码并设置密码，再为员工设置密码，并重新配对其他收银机。"))
+    paired = [store for store in stores if store[1] is not None]
+    for code, manager_code, domain in paired:
+        print(tr(f"\nStore           {code}\nManager's code  {manager_code}",
+                 f"\n门店      {code}\n店长码    {manager_code}"))
+        if domain is not None:
+            print(tr(f"Counter         https://{domain}/", f"收银端    https://{domain}/"))
+    if paired:
+        print(tr("Enter the code at the counter, and choose a PIN. Then set the staff's PINs, and pair other "
+                 "tills again.",
+                 "请在收银端输入店长码并设置密码，再为员工设置密码，并重新配对其他收银机。"))
+    if any("@" in unit for unit in record["hosts"]):
+        print(tr("The console can print the codes of all hosted stores: Stores › Hosted stores' codes.",
+                 "也可以在管理后台的“门店 › 云端门店店长码”中一次生成并打印全部云端门店的店长码。"))
     print(tr("\nThis cannot come back:", "\n以下内容无法恢复："))
     for host in filter(None, record["hosts"].values()):
         last = books.of_hq(hq).json(LAST_ENTRY_SQL, store=host["store"], incarnation=str(host["incarnation"]))
