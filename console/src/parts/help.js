@@ -202,10 +202,10 @@ export const HELP = {
   '/stores': {
     guide: 'owner/region',
     zh: `点“需关注”找出有问题的门店，再点该店查看处理办法。
-      开新店，在总部后台点“添加门店”；还没有区域的，先点“添加区域”。
+      开新店，在总部后台点“添加门店”。云端门店只需一台平板，但断网不能收银。
       要修改店名、地址或电话，点该店，再点“编辑”。`,
     en: `Click “Needs attention”, and then a store, to see what to do about it.
-      To open a store, click “Add store” in HQ’s console. A new chain first needs “Add region”.
+      To open a store, click “Add store” in HQ’s console. In the cloud it needs no host, but cannot sell offline.
       To change a name, address or phone number, click the store, and then “Edit”.`,
   },
   '/staff': {

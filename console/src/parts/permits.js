@@ -6,6 +6,8 @@ import { get, getAll, post } from '../api.js'
 import { count, moment } from '../format.js'
 import { user } from '../session.js'
 import { openForm, showResult } from './form.js'
+import { FrozenValue } from './frozen-value.js'
+import { CounterAddress, HostedProgress, needsInternet } from './hosted-store.js'
 import { regionName, storeName } from './names.js'
 import { notify, notifyWarning } from './notify.js'
 import { QrCode } from './qr-code.js'
@@ -55,7 +57,62 @@ const StoreToken = ({ token }) => html`<p>
   <${Secret} text=${token} />
   <${QrCode} text=${token} />`
 
-function showCode({ store, region, token, command, install_command: install, expires_at: ends }) {
+const ManagerCode = ({ of: { manager, manager_code: code, manager_code_ends: ends } }) => html`<p>
+    ${t(
+      `以下是“${manager}”的店长码。请本人在 ${moment(ends)} 之前在收银端输入，并设置密码。`,
+      `This is the manager’s code of “${manager}”, who enters it at the counter before ${moment(ends)}, and ` +
+        'chooses a PIN.',
+    )}
+  </p>
+  <${Secret} text=${code} />`
+
+function showHostedStore(answer) {
+  const { store, name, counter_url: url, stranded } = answer
+  showResult({
+    title: () => t(`开通云端门店：${name ?? storeName(store)}`, `Hosted store: ${name ?? storeName(store)}`),
+    content: () => html`<${HostedProgress} store=${store} />
+      <p>
+        ${t(
+          '请用门店的平板或电脑的浏览器扫码，或打开以下网址。请不要用微信扫码。',
+          'Scan this with the browser of the store’s tablet or PC, or open the address. Do not scan it with WeChat.',
+        )}
+      </p>
+      <${CounterAddress} url=${url} />
+      <${ManagerCode} of=${answer} />
+      <p class="note warning">
+        ${t(
+          '店长码只显示这一次。拿到它的人在任何地方都能以店长身份收银，请只交给本人。',
+          'The code is shown only now. Whoever has it can act as this manager from anywhere, so give it to them alone.',
+        )}
+      </p>
+      ${stranded > 0 && html`<${FrozenValue} store=${store} />`}
+      <p class="hint">${needsInternet()}</p>`,
+  })
+}
+
+function showTillCode({ store, lane, code, counter_url: url, expires_at: ends }) {
+  showResult({
+    title: () => t(`${storeName(store)} ${lane} 号收银机的配对码`, `Code for till ${lane} of ${storeName(store)}`),
+    content: () => html`<p class="note warning">
+        ${t(
+          '配对码只显示这一次。拿到它的人无须员工密码就能收银和充值，请只交给安装人员。',
+          'The code is shown only now. Whoever has it can sell and top up without a PIN, so give it only to the ' +
+            'installer.',
+        )}
+      </p>
+      <${Secret} text=${code} />
+      <p>
+        ${t(
+          `请在 ${moment(ends)} 之前在收银软件中输入。配对码只能使用一次。`,
+          `Enter it in the till’s program before ${moment(ends)}. It works once.`,
+        )}
+        ${url && t(`服务器地址是 ${url}`, ` The server’s address is ${url}`)}
+      </p>`,
+  })
+}
+
+function showCode(answer) {
+  const { store, region, token, command, install_command: install, expires_at: ends } = answer
   const typed = token ? `${store ? 'trib-store' : 'trib-relay'} enroll ${token}` : command
   const whose = () => (store && storeName(store)) || (region && regionName(region)) || 'trib-crm'
   showResult({
@@ -74,7 +131,9 @@ function showCode({ store, region, token, command, install_command: install, exp
         )}
       </p>
       <${Secret} text=${typed} />
-      ${store && html`<${StoreToken} token=${token} />`}`,
+      ${store && html`<${StoreToken} token=${token} />`}
+      ${answer.manager_code && html`<${ManagerCode} of=${answer} />`}
+      ${answer.stranded > 0 && html`<${FrozenValue} store=${store} />`}`,
   })
 }
 
@@ -173,9 +232,11 @@ export async function submitChange(path, body, reload) {
   const answer = await post(path, body, { isFile: path === cardNumbersPath() }).finally(reload)
   if (answer instanceof Blob) download('card-numbers.xlsx', answer)
   else if (answer.invitation) showInvitation(answer)
-  else if (path === '/enrollments' && answer.items) showStoreTokens(answer)
+  else if (['/enrollments', '/manager-codes'].includes(path) && answer.items) showStoreTokens(answer)
   else if (answer.codes) showCouponCodes(answer)
   else if (answer.command) showCode(answer)
+  else if (answer.manager_code) showHostedStore(answer)
+  else if (answer.lane && answer.code) showTillCode(answer)
   else if (answer.staff && answer.code) showStaffCode(answer)
   else if (answer.state === 'unpaired') showPairingCode(answer)
   else if (path.startsWith('/crm/') && (answer.token || answer.secret)) showIntegration(answer)
@@ -197,10 +258,10 @@ const CALLS = {
   'coupon_codes make_codes': (p, rule) => ['/coupons/codes', { rule, from: p.first, count: p.count }],
   'host enroll_store': (p, code) => [
     `/stores/${code}/enroll`,
-    pick(p, 'region', 'entity', 'name', 'name_en', 'phone', 'time_zone', 'cutoff_min'),
+    pick(p, 'region', 'entity', 'name', 'name_en', 'phone', 'time_zone', 'cutoff_min', 'hosted'),
   ],
-  'host enroll_stores': p => ['/enrollments', pick(p, 'stores', 'days')],
-  'host replace_host': (p, code) => [`/stores/${code}/replace`, { yes: true }],
+  'host enroll_stores': p => ['/enrollments', pick(p, 'stores', 'days', 'hosted')],
+  'host replace_host': (p, code) => [`/stores/${code}/replace`, { yes: true, hosted: p.hosted }],
   'host accept_host': (p, code) => [`/stores/${code}/accept`, { host: p.host }],
   'host enroll_crm': () => ['/crm/enroll', {}],
   'host pair_reception': p => [`/crm/receptions/${p.store}`, pick(p, 'name')],
@@ -210,6 +271,8 @@ const CALLS = {
   'refund_decision decline': p => ['/refunds/decide', pick(p, 'ids', 'action')],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],
   'relay replace_relay': (p, region) => [`/regions/${region}/replace`, {}],
+  'staff manager_codes': () => ['/manager-codes', {}],
+  'staff till_code': p => [`/stores/${p.store}/till-code`, pick(p, 'lane', 'label', 'manager', 'numbers', 'prices')],
   'staff staff_code': p => [`/stores/${p.store}/staff/${p.staff}/code`, {}],
 }
 

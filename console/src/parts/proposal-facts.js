@@ -136,10 +136,14 @@ const listedStore = store =>
     t('店长 ', 'manager ') + [store.manager_staff, store.manager].filter(Boolean).join(' '),
   ])
 
-function listFacts({ action, stores }) {
-  if (action !== 'enroll_stores') return []
+const listedManager = one =>
+  joined([one.store, one.name, t('店长 ', 'manager ') + `${one.manager_staff} ${one.manager}`])
+
+function listFacts({ action, stores, managers }) {
+  const lines = action === 'enroll_stores' ? stores.map(listedStore) : managers?.map(listedManager)
+  if (!lines) return []
   const list = html`<ul class="listed-stores" tabindex="0">
-    ${stores.map(store => html`<li>${listedStore(store)}</li>`)}
+    ${lines.map(line => html`<li>${line}</li>`)}
   </ul>`
   return [[t('门店清单', 'Stores'), list]]
 }

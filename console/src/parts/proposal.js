@@ -97,7 +97,9 @@ const HOST_ACTIONS = {
     '/appointments?store=' + p.store,
   ],
   enroll_store: (p, id) => [
-    t(`为新门店 ${id} 生成入网码`, `Issue an enrolment code for new store ${id}`) +
+    (p.hosted
+      ? t(`开通云端门店 ${id}，并生成店长码`, `Open the hosted store ${id}, and issue its manager’s code`)
+      : t(`为新门店 ${id} 生成入网码`, `Issue an enrolment code for new store ${id}`)) +
       aside([p.name, regionName(p.region), entityName(p.entity), p.time_zone]),
   ],
   enroll_stores: p => [
@@ -105,15 +107,46 @@ const HOST_ACTIONS = {
       `为清单中尚未入网的门店生成入网令牌和店长码（清单共 ${p.stores.length} 家，有效期 ${p.days} 天）`,
       `Issue tokens and managers’ codes for the listed stores that have not enrolled (${p.stores.length} listed, ` +
         `valid for ${p.days} days)`,
-    ),
+    ) + (p.hosted ? t('，均为云端门店', ', all of them hosted') : ''),
   ],
   replace_host: (p, id) => [
-    t(`停用${storeName(id)}的主机，并为新主机生成入网码`, `Replace the host of ${storeName(id)}`),
+    p.hosted
+      ? t(`停用${storeName(id)}的主机，改在云端运行，并生成店长码`, `Host ${storeName(id)} anew, with a manager’s code`)
+      : t(
+          `停用${storeName(id)}的主机，并生成新主机的入网码和店长码`,
+          `Replace the host of ${storeName(id)}, with a manager’s code`,
+        ),
     '/stores?store=' + id,
   ],
   accept_host: (p, id) => [
     t(`认可主机 ${p.host} 接替${storeName(id)}`, `Accept ${p.host} as the host of ${storeName(id)}`),
     '/stores?store=' + id,
+  ],
+}
+
+const tillTerms = p =>
+  aside([
+    p.label,
+    p.manager && t('有店长权限', 'with a manager’s rights'),
+    p.numbers === 'daily' && t('单号每天重新开始', 'its order numbers start anew each day'),
+    p.prices === 'chain' && t('按连锁规则计价', 'priced by the chain’s rules'),
+  ])
+
+const CODE_ACTIONS = {
+  staff_code: p => [
+    t(
+      `为${storeName(p.store)}的 ${p.name}（工号 ${p.staff}）生成店长码`,
+      `Issue a manager’s code for ${p.name} (number ${p.staff}) of ${storeName(p.store)}`,
+    ),
+    '/staff?store=' + p.store,
+  ],
+  manager_codes: ({ managers }) => [
+    t(`为 ${managers.length} 家云端门店生成店长码`, `Issue managers’ codes for the hosted stores (${managers.length})`),
+  ],
+  till_code: p => [
+    t(`为${storeName(p.store)}的 ${p.lane} 号收银机生成配对码`, `Pair till ${p.lane} of ${storeName(p.store)}`) +
+      tillTerms(p),
+    '/stores?store=' + p.store,
   ],
 }
 
@@ -240,13 +273,7 @@ const KINDS = {
     '/stores?store=' + id,
   ],
   host: (p, id) => HOST_ACTIONS[p.action]?.(p, id),
-  staff: p => [
-    t(
-      `为${storeName(p.store)}的 ${p.name}（工号 ${p.staff}）生成店长码`,
-      `Issue a manager’s code for ${p.name} (number ${p.staff}) of ${storeName(p.store)}`,
-    ),
-    '/staff?store=' + p.store,
-  ],
+  staff: p => CODE_ACTIONS[p.action](p),
   employee: p => [
     t(
       `${storeName(p.store)}添加员工 ${p.name}（工号 ${p.staff}）：${staffRightsInWords(p.rights)}`,

@@ -1,4 +1,5 @@
-// Shows the tokens and managers' codes of a list of stores, and saves them: as pages to print, or as CSV.
+// Shows the tokens and managers' codes of a list of stores, and saves them: as pages to print, or as CSV. A hosted store
+// has its counter's address in place of a token.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { moment } from '../format.js'
@@ -18,12 +19,21 @@ const managerLine = item =>
     `Manager’s code for ${item.manager} (number ${item.manager_staff}):`,
   )
 
+const toScan = item => item.token ?? item.counter_url
+const endOf = item => moment(item.expires_at ?? item.manager_code_ends)
+
 const instructions = item =>
-  t(
-    `请在 ${moment(item.expires_at)} 之前开启主机，在门店网络内打开 https://主机地址:7312，粘贴或扫描入网令牌，再输入店长码。`,
-    `Before ${moment(item.expires_at)}, switch the host on, open https://HOST:7312 in the store’s network, and paste ` +
-      'or scan the token. Then enter the manager’s code.',
-  )
+  item.token
+    ? t(
+        `请在 ${endOf(item)} 之前开启主机，在门店网络内打开 https://主机地址:7312，粘贴或扫描入网令牌，再输入店长码。`,
+        `Before ${endOf(item)}, switch the host on, open https://HOST:7312 in the store’s network, and paste ` +
+          'or scan the token. Then enter the manager’s code.',
+      )
+    : t(
+        `请在 ${endOf(item)} 之前，用门店平板或电脑的浏览器扫码或打开网址，再输入店长码。`,
+        `Before ${endOf(item)}, scan the code or open the address in the browser of the store’s tablet or PC. Then ` +
+          'enter the manager’s code.',
+      )
 
 /* One HTML file, with a page for each store. It needs nothing from the server. */
 async function savePages(items) {
@@ -36,8 +46,8 @@ async function savePages(items) {
       .append(
         element('h1', { textContent: heading(item) }),
         element('p', { textContent: instructions(item) }),
-        element('img', { src: pictureOf(item.token), alt: '' }),
-        element('code', { textContent: item.token }),
+        element('img', { src: pictureOf(toScan(item)), alt: '' }),
+        element('code', { textContent: toScan(item) }),
         element('p', { textContent: managerLine(item) }),
         element('code', { textContent: item.manager_code }),
       )
@@ -46,20 +56,20 @@ async function savePages(items) {
   download('store-tokens.html', new Blob([start, pages.head.innerHTML, pages.body.innerHTML], { type: 'text/html' }))
 }
 
-const columns = () =>
+const columns = ([{ token }]) =>
   [
     [t('门店', 'Store'), item => item.store],
     [t('名称', 'Name'), item => item.name ?? ''],
-    [t('入网令牌', 'Token'), item => item.token],
+    [token ? t('入网令牌', 'Token') : t('收银端网址', 'Counter'), toScan],
     [t('店长', 'Manager'), item => item.manager],
     [t('店长码', 'Manager’s code'), item => item.manager_code],
-    [t('有效期至', 'Valid until'), item => moment(item.expires_at)],
+    [t('有效期至', 'Valid until'), endOf],
   ].map(([title, value]) => ({ title, kind: 'text', value }))
 
 const StoreToken = ({ item }) => html`<section class="store-token">
   <h3>${heading(item)}</h3>
-  <${QrCode} text=${item.token} />
-  <code class="secret">${item.token}</code>
+  <${QrCode} text=${toScan(item)} />
+  <code class="secret">${toScan(item)}</code>
   <p>${managerLine(item)}</p>
   <code class="secret">${item.manager_code}</code>
 </section>`
@@ -77,7 +87,7 @@ function Tokens({ issued, skipped, install }) {
     </p>
     <div class="buttons">
       <${ElButton} onClick=${() => savePages(issued)}>${t('保存打印版', 'Save for printing')}<//>
-      <${ElButton} onClick=${() => saveCsv('store-tokens', columns(), issued)}>${t('保存为 CSV', 'Save as CSV')}<//>
+      <${ElButton} onClick=${() => saveCsv('store-tokens', columns(issued), issued)}>${t('保存为 CSV', 'Save as CSV')}<//>
     </div>
     ${note}
     <${InstallCommand} command=${install} />
@@ -88,9 +98,12 @@ function Tokens({ issued, skipped, install }) {
 }
 
 export function showStoreTokens({ items, install_command: install }) {
-  const issued = items.filter(item => item.token)
+  const issued = items.filter(item => item.manager_code)
   showResult({
-    title: () => t(`${issued.length} 家门店的入网令牌`, `Enrolment tokens: ${issued.length}`),
+    title: () =>
+      issued[0]?.counter_url
+        ? t(`${issued.length} 家云端门店的店长码`, `Hosted stores’ codes: ${issued.length}`)
+        : t(`${issued.length} 家门店的入网令牌`, `Enrolment tokens: ${issued.length}`),
     content: () => html`<${Tokens} issued=${issued} skipped=${items.length - issued.length} install=${install} />`,
   })
 }

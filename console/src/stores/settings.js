@@ -15,6 +15,7 @@ import {
   addRegion,
   addStore,
   changeStore,
+  issueManagerCodes,
   issueRelayCode,
   release,
   renameRegion,
@@ -117,17 +118,22 @@ const regionColumns = chain =>
       ),
   ].filter(Boolean)
 
+/* The Staff screen has the code of a single manager. */
+const isOfStores = proposal => proposal.action !== 'staff_code'
+
 /* Adds the regions and the unfinished proposals to a list of stores. */
 export async function withSettings(list, options) {
   const [regions, proposals] = await withNames(
-    Promise.all([get('/regions', options), unfinishedProposals(['host', 'relay', 'store'], options)]),
+    Promise.all([get('/regions', options), unfinishedProposals(['host', 'relay', 'store', 'staff'], options)]),
     options,
   )
-  return { ...list, stores: list.items, regions: regions.items, proposals }
+  return { ...list, stores: list.items, regions: regions.items, proposals: proposals.filter(isOfStores) }
 }
 
 /* Here and below, chain() returns the newest list. */
 export const AddStores = ({ chain }) => [
+  chain().hosting?.store_count > 0 &&
+    html`<${ElButton} onClick=${() => issueManagerCodes(chain())}>${t('云端门店店长码', 'Hosted stores’ codes')}<//>`,
   html`<${ElButton} onClick=${() => addStores(chain())}>${t('批量添加', 'Add a list')}<//>`,
   html`<${ElButton} type="primary" onClick=${() => addStore(chain())}>${t('添加门店', 'Add store')}<//>`,
 ]

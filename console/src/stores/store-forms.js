@@ -1,9 +1,12 @@
 // The forms that add and change stores and regions. Each takes what the screen has read, as `chain`:
-// `{stores, isLarge, entities, regions, proposals, reload}`. If the chain `isLarge`, `stores` has only some of them.
+// `{stores, isLarge, entities, hosting, regions, proposals, reload}`. If the chain `isLarge`, `stores` has only some.
+import { html } from '../libraries.js'
 import { said, t } from '../language.js'
-import { get, post } from '../api.js'
-import { money, timeOfDay } from '../format.js'
+import { get, load, post } from '../api.js'
+import { timeOfDay } from '../format.js'
 import { mistake, openForm } from '../parts/form.js'
+import { releaseEffect } from '../parts/frozen-value.js'
+import { needsInternet } from '../parts/hosted-store.js'
 import { allStores, entityName, regionName, storeName } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { submitChange, whenPermitted } from '../parts/permits.js'
@@ -100,24 +103,50 @@ const topUpsField = store => ({
   ],
 })
 
-const regionField = (chain, except) => ({
-  name: 'region',
-  label: () => t('区域', 'Region'),
-  isRequired: true,
+const onlyOf = choices => (choices.length === 1 ? String(choices[0]) : undefined)
+
+function regionField(chain, except) {
+  const regions = chain.regions.filter(({ region, state }) => region !== except && state !== 'new')
+  return {
+    name: 'region',
+    label: () => t('区域', 'Region'),
+    isRequired: true,
+    value: onlyOf(regions.map(({ region }) => region)),
+    options: [CHOOSE, ...regions.map(({ region, name }) => [String(region), () => regionName(region, name)])],
+    hint: () => t('只列出中继已入网的区域。', 'Only regions whose relay has enrolled are listed.'),
+  }
+}
+
+function whereHint(where, { state }) {
+  if (where === 'host')
+    return t(
+      '门店须有一台装了百川的 Linux 小主机。断网也能照常收银。',
+      'The store needs a small Linux computer with Tributary. It keeps selling without the Internet.',
+    )
+  if (state === 'on') return t('门店只需平板或电脑的浏览器。', 'The store needs only a browser. ') + needsInternet()
+  return t('云端门店尚未启用，请联系运维人员。', 'Hosted stores are not set up yet. Ask the sysadmin.')
+}
+
+/* Where a store's agent is to run. The request gets hostedIn(values). */
+export const whereField = ({ hosting }, isHosted = hosting.state === 'on') => ({
+  name: 'where',
+  label: () => t('运行方式', 'Where it runs'),
+  value: isHosted ? 'cloud' : 'host',
   options: [
-    CHOOSE,
-    ...chain.regions
-      .filter(({ region, state }) => region !== except && state !== 'new')
-      .map(({ region, name }) => [String(region), () => regionName(region, name)]),
+    ['cloud', () => t('云端门店（无须主机）', 'In the cloud')],
+    ['host', () => t('门店自备主机', 'On its own host')],
   ],
-  hint: () => t('只列出中继已入网的区域。', 'Only regions whose relay has enrolled are listed.'),
+  hint: ({ where }) => whereHint(where, hosting),
 })
+
+export const hostedIn = ({ where }) => (where === 'cloud' ? { hosted: true } : {})
 
 const entityFields = chain => [
   {
     name: 'entity',
     label: () => t('法人主体', 'Legal entity'),
     isRequired: true,
+    value: onlyOf(chain.entities),
     options: [
       CHOOSE,
       ...chain.entities.map(entity => [entity, () => entityName(entity)]),
@@ -140,7 +169,14 @@ export function isUnusual(code, others = allStores()) {
   return forms.size === 1 && /^0+$/.test([...forms][0]) && !forms.has(code.replace(/\d/g, '0'))
 }
 
+/* 0103 after 0101 and 0102. */
+function nextCode({ isLarge, stores }) {
+  const last = stores.map(({ store }) => store).findLast(code => /^\d+$/.test(code))
+  return isLarge || !last ? '' : String(Number(last) + 1).padStart(last.length, '0')
+}
+
 export function addStore(chain) {
+  const [name, ...others] = settingFields()
   let confirmedCode = null
 
   async function checkCode(code) {
@@ -163,18 +199,22 @@ export function addStore(chain) {
   openForm({
     isRoutine: true,
     title: () => t('添加门店', 'Add store'),
-    effect: () => t('您将获得门店主机的入网码。', 'You get the enrolment code for the store’s host.') + whenPermitted(),
+    effect: () =>
+      t('提交后，您将获得门店开始收银所需的二维码。', 'You get the codes with which the store begins to sell.') +
+      whenPermitted(),
     fields: [
-      { name: 'code', label: () => t('门店编号', 'Store code'), isRequired: true },
-      regionField(chain),
+      name,
+      { name: 'code', label: () => t('门店编号', 'Store code'), isRequired: true, value: nextCode(chain) },
+      whereField(chain),
+      { ...regionField(chain), isShown: ({ where }) => where === 'host' },
       ...entityFields(chain),
-      ...settingFields(),
+      ...others,
     ],
     async submit(values) {
-      const { code, region, entity, new_entity: newEntity, reason } = values
+      const { code, region = chain.hosting.region ?? 1, entity, new_entity: newEntity, reason } = values
       await checkCode(code)
       const body = { region: Number(region), entity: newEntity ?? entity, ...changedSettings(values), reason }
-      return send(`/stores/${code}/enroll`, body, chain)
+      return send(`/stores/${code}/enroll`, { ...body, ...hostedIn(values) }, chain)
     },
   })
 }
@@ -209,6 +249,69 @@ const REVOCATION = {
   body: confirmed,
 }
 
+const OpenShifts = {
+  props: ['store'],
+  setup(props) {
+    const shifts = load(`/shifts?store=${props.store}`)
+    const nameOf = ({ lane, opened_by_name: by }) => t(`${lane} 号收银台（${by}）`, `lane ${lane} (${by})`)
+    return () => {
+      const open = (shifts.data?.items ?? []).filter(shift => shift.state === 'open').map(nameOf)
+      const words = t(
+        `${open.join('、')}还没有交班。请先交班，更换后这些班次将无法点钞。`,
+        `These shifts are open: ${open.join(', ')}. Close them first, because they cannot be counted afterwards.`,
+      )
+      return open.length > 0 && html`<p class="note warning">${words}</p>`
+    }
+  },
+}
+
+const IS_HOST_READY = {
+  name: 'is_ready',
+  label: () => t('新主机是否已装好并联网', 'Is the new host installed and online?'),
+  isShown: ({ where }) => where === 'host',
+  options: [
+    ['no', () => t('还没有', 'Not yet')],
+    ['yes', () => t('已经就绪', 'Yes')],
+  ],
+}
+
+/* A working store would stop selling until its new host has enrolled. */
+function replacement(values, store) {
+  if (values.is_ready === 'no')
+    throw mistake(
+      '提交后门店立即停止收银，直到新主机入网。请先装好新主机。',
+      'The store stops selling at once, until the new host has enrolled. Install that host first.',
+    )
+  return { ...confirmed(values, store), ...hostedIn(values) }
+}
+
+const yesOrNo = (name, label, no, yes) => ({
+  name,
+  label,
+  options: [
+    [no, () => t('否', 'No')],
+    [yes, () => t('是', 'Yes')],
+  ],
+})
+
+const TILL_FIELDS = [
+  { name: 'lane', label: () => t('收银机编号（1 至 100）', 'Number of the till (1 to 100)'), value: '1' },
+  { name: 'label', label: () => t('名称（选填）', 'Name (optional)'), isVerbatim: true, maxLength: 21 },
+  yesOrNo('manager', () => t('有店长权限', 'It has a manager’s rights'), 'false', 'true'),
+  yesOrNo('numbers', () => t('单号每天重新开始', 'Its order numbers start anew each day'), 'unique', 'daily'),
+  yesOrNo(
+    'prices',
+    () => t('只传金额的单也按连锁规则计价', 'The chain’s rules price its plain amounts'),
+    'till',
+    'chain',
+  ),
+]
+
+function tillTerms({ lane, label, manager, ...others }) {
+  if (!/^([1-9]\d?|100)$/.test(lane)) throw mistake('收银机编号须为 1 至 100。', 'Enter a number from 1 to 100.')
+  return { ...others, lane: Number(lane), label: label || undefined, manager: manager === 'true' }
+}
+
 /* In a large chain the user searches for the store, and HQ checks that it has a host. */
 function successorChoice(store, chain) {
   if (chain.isLarge) return { isStore: true }
@@ -216,8 +319,8 @@ function successorChoice(store, chain) {
   return { options: [CHOOSE, ...others.map(other => [other.store, () => `${other.store} ${said(other.name)}`])] }
 }
 
-/* An action has its `label()`, the `verb` of its path, `isPossible(store)`, `effect()`, its `fields(store, chain)` if
- * there are any, and the `body(values, store)` of its call. */
+/* An action has its `label()`, the `verb` of its path, `isPossible(store)`, `effect()`, its `fields(store, chain)` and
+ * `details(store)` if there are any, and the `body(values, store)` of its call. */
 export const STORE_ACTIONS = [
   {
     label: () => t('编辑', 'Edit'),
@@ -238,7 +341,7 @@ export const STORE_ACTIONS = [
   {
     label: () => t('调整区域', 'Move'),
     verb: 'move',
-    isPossible: store => store.state !== 'closed',
+    isPossible: store => store.state !== 'closed' && !store.hosted_state,
     effect: () =>
       t(
         '门店会自行连接新区域的中继，期间照常收银。',
@@ -248,11 +351,25 @@ export const STORE_ACTIONS = [
     body: ({ region, reason }) => ({ region: Number(region), reason }),
   },
   {
-    label: () => t('重新生成入网码', 'New enrolment code'),
+    label: () => t('配对收银软件', 'Pair a till'),
+    verb: 'till-code',
+    isPossible: store => hasHost(store) && store.store !== 'ONLINE',
+    effect: () =>
+      t(
+        '用于对接第三方收银软件；百川的收银端不需要这一步。同一编号原先配对的收银机随即失效。',
+        'For another vendor’s point-of-sale program; the counter does not need this. Pairing ends the token of a ' +
+          'till that has the same number.',
+      ) + whenPermitted(),
+    fields: () => TILL_FIELDS,
+    body: tillTerms,
+  },
+  {
+    label: () => t('重新开通', 'Set up again'),
     verb: 'enroll',
     isPossible: store => store.state === 'new',
-    effect: () => t('原来的入网码随即失效。', 'The earlier code stops working.') + whenPermitted(),
-    body: ({ reason }, store) => ({ region: store.region, reason }),
+    effect: () => t('原来的入网码或店长码随即失效。', 'The earlier code stops working.') + whenPermitted(),
+    fields: (store, chain) => [whereField(chain, Boolean(store.hosted_state))],
+    body: (values, store) => ({ region: store.region, reason: values.reason, ...hostedIn(values) }),
   },
   {
     label: () => t('删除', 'Remove'),
@@ -268,13 +385,19 @@ export const STORE_ACTIONS = [
     isPossible: store => hasHost(store) || store.state === 'fenced',
     effect: () =>
       t(
-        '旧主机将永久停用，您将获得新主机的入网码。旧主机持有的余额会被冻结，直到它传完流水或由人工释放。' +
-          '如果旧主机被盗，请先吊销。',
-        'The old host stops for ever, and you get a code for a new one. What the old host holds is frozen until it ' +
-          'has uploaded everything, or is released. If it was stolen, revoke it first.',
+        '旧主机立即永久停用。余额、会员和小票都会保留；挂单、员工密码和设备配对不会保留。' +
+          '旧主机持有的余额会被冻结，直到它传完流水或由人工释放。如果旧主机被盗，请先吊销。',
+        'The old host stops at once and for ever. Balances, members and receipts stay. Held orders, the staff’s PINs ' +
+          'and paired devices do not. What the old host holds is frozen until it has uploaded everything, or is ' +
+          'released. If it was stolen, revoke it first.',
       ) + whenPermitted(),
-    fields: () => [CONFIRMATION],
-    body: confirmed,
+    details: store => html`<${OpenShifts} store=${store.store} />`,
+    fields: (store, chain) => [
+      whereField(chain, false),
+      ...(store.state === 'online' ? [IS_HOST_READY] : []),
+      CONFIRMATION,
+    ],
+    body: replacement,
   },
   {
     ...REVOCATION,
@@ -308,11 +431,12 @@ export const STORE_ACTIONS = [
   },
 ]
 
-export const changeStore = ({ label, verb, effect, fields, body }, store, chain) =>
+export const changeStore = ({ label, verb, effect, details, fields, body }, store, chain) =>
   openForm({
     isRoutine: verb === 'settings',
     title: titled(label, store),
     effect,
+    details: details && (() => details(store)),
     fields: fields?.(store, chain),
     submit: values => send(`/stores/${store.store}/${verb}`, body(values, store), chain),
   })
@@ -333,18 +457,25 @@ export const revokeEarlier = ({ incarnation }, store, chain) =>
 export const release = (host, chain) =>
   openForm({
     title: titled(() => t('释放余额', 'Release'), host),
-    effect: () =>
-      t(
-        `顾客将可以继续使用这 ${money(host.held)}。如果旧主机已消费其中一部分而未上传，损失由连锁承担。`,
-        `Customers can spend these ${money(host.held)} again. If the old host has spent some of it without ` +
-          'reporting that, the chain bears the loss.',
-      ) + (user.value.rules_need_approval ? t('此操作须经审批。', ' This needs approval.') : ''),
+    effect: () => releaseEffect(host.held),
     async submit({ reason }) {
       const body = { incarnation: host.incarnation, reason }
       const answer = await post(`/stores/${host.store}/release`, body).finally(chain.reload)
       if (answer.subject) notifyProposed(answer)
       else notify(t('正在释放。', 'The value is being released.'))
     },
+  })
+
+export const issueManagerCodes = chain =>
+  openForm({
+    title: () => t('云端门店店长码', 'Hosted stores’ codes'),
+    effect: () =>
+      t(
+        '为每家云端门店的第一位店长生成店长码，可打印后分发。总部服务器从备份恢复后，各店须凭此重新配对设备。',
+        'The first manager of each hosted store gets a code, on pages that you can print. After HQ’s machine was ' +
+          'restored from a backup, the stores need these to pair their devices again.',
+      ) + whenPermitted(),
+    submit: values => send('/manager-codes', values, chain),
   })
 
 // ---- regions ----

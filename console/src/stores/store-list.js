@@ -6,7 +6,7 @@ import { FileField } from '../finance/inputs.js'
 import { mistake, openForm } from '../parts/form.js'
 import { allStores } from '../parts/names.js'
 import { submitChange, whenPermitted } from '../parts/permits.js'
-import { isUnusual } from './store-forms.js'
+import { hostedIn, isUnusual, whereField } from './store-forms.js'
 
 const FILE_MAX_BYTES = 1 << 20
 
@@ -121,12 +121,17 @@ export function addStores(chain) {
           `The first line names the columns, of which the first two are required: ${Object.keys(COLUMNS).join(', ')}.`,
         )}
       </p>`,
-    fields: [{ name: 'days', label: () => t('有效天数（最多 30 天）', 'Valid for days (at most 30)'), value: '7' }],
-    async submit({ days, reason }) {
+    fields: [
+      whereField(chain),
+      { name: 'days', label: () => t('有效天数（最多 30 天）', 'Valid for days (at most 30)'), value: '7' },
+    ],
+    async submit(values) {
+      const { days, reason } = values
       if (!/^([1-9]|[12]\d|30)$/.test(days)) throw mistake('有效天数须为 1 至 30。', 'Enter 1 to 30 days.')
       const stores = await readStores(file.value)
       checkCodes(stores)
-      return submitChange('/enrollments', { stores, days: Number(days), reason }, chain.reload).catch(error => {
+      const body = { stores, days: Number(days), reason, ...hostedIn(values) }
+      return submitChange('/enrollments', body, chain.reload).catch(error => {
         throw inStore(error, stores)
       })
     },

@@ -5,6 +5,7 @@ import { getAll } from '../api.js'
 import { atLeast, count, day, lasting, moment, money } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
 import { DataTable } from '../parts/data-table.js'
+import { CounterAddress, hostedTrouble, needsInternet } from '../parts/hosted-store.js'
 import { Change, State, Store } from '../parts/marks.js'
 import { entityName, regionName } from '../parts/names.js'
 import { Page, relayOutage } from '../parts/page.js'
@@ -92,8 +93,15 @@ function health(store) {
         `The host reports ${code}. Ask the sysadmin to run tribctl doctor.`,
       ),
   }))
-  if (offlineRelay(store)) {
+  if (hostedTrouble(store)) {
+    notes.unshift(hostedTrouble(store))
+  } else if (offlineRelay(store)) {
     notes.unshift({ level: 'warning', text: t('因中继离线，状态未知。', 'Unknown while the relay is offline.') })
+  } else if (store.state === 'offline' && store.hosted_state) {
+    notes.unshift({
+      level: 'warning',
+      text: t('门店程序没有连上总部。请联系运维人员。', 'Its agent is not connected to HQ. Contact the sysadmin.'),
+    })
   } else if (store.state === 'offline' && !store.trouble?.includes('journal_rolled_back')) {
     notes.unshift({
       level: 'warning',
@@ -104,7 +112,7 @@ function health(store) {
       ),
     })
   }
-  if (store.state === 'fenced')
+  if (store.state === 'fenced' && !hostedTrouble(store))
     notes.unshift({
       level: 'danger',
       text: t('旧主机已停用，新主机尚未入网。', 'The old host is deactivated, and no new host has enrolled yet.'),
@@ -283,6 +291,15 @@ const Availability = ({ store }) => html`<section class="availability">
   }
 </section>`
 
+const Hosted = ({ store }) => html`<section class="hosted">
+  <h3>${t('云端门店', 'Hosted store')}</h3>
+  <${CounterAddress} url=${store.counter_url} />
+  <p class="hint">
+    ${needsInternet()}
+    ${t('如需断网收银，请用“更换主机”为它配置门店主机。', ' To sell offline, give it its own host by “Replace host”.')}
+  </p>
+</section>`
+
 const Details = ({ store, now, chain }) => html`<div class="details">
   <p>
     <${State} of=${store.state} as=${stateWord(store)} />
@@ -328,6 +345,7 @@ const Details = ({ store, now, chain }) => html`<div class="details">
     <dt>${t('本店发行的储值余额', 'Liability issued by this store')}</dt>
     <dd>${store.liability === null ? unknown() : money(store.liability)}</dd>
   </dl>
+  ${store.counter_url && html`<${Hosted} store=${store} />`}
   <${Availability} store=${store} />
   ${!user.value.is_relay && html`<a href=${'#/staff?store=' + store.store}>${t('该店的员工', 'This store’s staff')}</a>`}
   ${maySetUp() && html`<${StoreSettings} store=${store} chain=${chain} />`}

@@ -1006,7 +1006,7 @@ class Actions(RolesCase):
 
     def renew_store_code(self):
         old = self.register_store()["token"]
-        before = self.change_store("New enrolment code")
+        before = self.change_store("Set up again")
         self.assertRegex(self.finish("/stores"), f"trib-store enroll (?!{old})TRIB-STORE-")
         self.assertEqual(self.get(f"stores/{self.store}"), before)
 
