@@ -8,9 +8,18 @@ const timeoutOf = path => (ASKS_HQ.test(path) ? 14_000 : 4000)
 /* A refusal that the page makes itself. */
 export const mistake = (zh, en, code = 'bad_value') => ({ code, message: { zh, en } })
 
+/* True once the session has said that the agent is reached through the Internet. */
+export const isHosted = ref(false)
+
 const UNREACHABLE = mistake(
   '连不上门店主机。请检查主机的电源和网络。',
   "The store's host does not answer. Check its power and the network.",
+  'unreachable',
+)
+
+const NO_INTERNET = mistake(
+  '连不上云端。请检查网络，或改用手机热点。',
+  "The cloud does not answer. Check the Internet, or use a phone's hotspot.",
   'unreachable',
 )
 
@@ -41,7 +50,7 @@ export async function request(method, path, body, { isPoll = false, timeoutMs = 
   }).catch(() => null)
   const answer = response && (await readJson(response).catch(() => null))
   isHostDown.value = !(response?.ok ? answer : answer?.error)
-  if (isHostDown.value) throw UNREACHABLE
+  if (isHostDown.value) throw isHosted.value ? NO_INTERNET : UNREACHABLE
   if (response.ok) return answer
   throw answer.error
 }

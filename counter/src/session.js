@@ -1,5 +1,5 @@
 // Keeps the store, its staff, who is signed in at this lane, and the host's health. The host checks each right again.
-import { lockout, mistake, refusal, request } from './api.js'
+import { isHosted, lockout, mistake, refusal, request } from './api.js'
 import { computed, ref, watch } from './shared.js'
 
 const DISABLED = mistake(
@@ -50,6 +50,7 @@ export async function readSession() {
     const isGone = employee.value && !answers[0].staff.some(one => one.staff === employee.value.staff)
     if (isGone) lockout.value = DISABLED
     health.value = answers[1]
+    isHosted.value = answers[0].is_hosted
     if (JSON.stringify(answers[0]) !== JSON.stringify(session.value)) session.value = answers[0]
   } catch (error) {
     if (refusal(error).code === 'unauthorized' && before === changes) session.value = null

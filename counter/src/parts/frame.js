@@ -1,6 +1,6 @@
 // What surrounds each screen: the menu, the top bar, and the banners about the connection.
 import iconUrl from '../../icon.svg'
-import { clock, isHostDown } from '../api.js'
+import { clock, isHostDown, isHosted } from '../api.js'
 import { UnusedBanner } from '../payments/unused.js'
 import { QueueBanner } from '../queued/list.js'
 import { employee, health, isOffline, session, signOut } from '../session.js'
@@ -53,7 +53,7 @@ export const Menu = ({ screens, current }) => html`<nav aria-label=${t('主菜�
 </nav>`
 
 function connection() {
-  if (isHostDown.value) return ['down', t('主机未连接', 'No host')]
+  if (isHostDown.value) return ['down', isHosted.value ? t('网络中断', 'No Internet') : t('主机未连接', 'No host')]
   if (health.value.mode !== 'normal') return ['limited', t('主机异常', 'Degraded')]
   return isOffline() ? ['limited', t('离线营业', 'Offline')] : ['online', t('在线', 'Online')]
 }
@@ -85,12 +85,22 @@ function ClosedBanner() {
   return html`<${Banner} kind="limited" head=${head} rest=${rest} />`
 }
 
-export function Banners() {
-  if (isHostDown.value) {
-    const head = t('连不上门店主机，暂时无法记账。', "The store's host does not answer. Nothing can be recorded.")
-    const rest = t('请检查主机的电源和本机的网络。', "Check the host's power, and this device's network.")
-    return html`<div class="banners" role="status"><${Banner} kind="down" head=${head} rest=${rest} /></div>`
+function DownBanner() {
+  if (isHosted.value) {
+    const head = t(
+      '连不上云端，暂时不能收银，现金单也不能。',
+      'The cloud does not answer. Nothing can be sold, not even for cash.',
+    )
+    const rest = t('请检查网络，或改用手机热点。', "Check the Internet, or use a phone's hotspot.")
+    return html`<${Banner} kind="down" head=${head} rest=${rest} />`
   }
+  const head = t('连不上门店主机，暂时无法记账。', "The store's host does not answer. Nothing can be recorded.")
+  const rest = t('请检查主机的电源和本机的网络。', "Check the host's power, and this device's network.")
+  return html`<${Banner} kind="down" head=${head} rest=${rest} />`
+}
+
+export function Banners() {
+  if (isHostDown.value) return html`<div class="banners" role="status"><${DownBanner} /></div>`
   const { mode, why, clock: time } = health.value
   const reason = WHYS[mode === 'fenced' ? mode : why] ?? [why, why]
   return html`<div class="banners" role="status">

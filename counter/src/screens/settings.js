@@ -1,5 +1,5 @@
 // Settings: the employee's own PIN, how this device prints, and for managers the staff's PINs and the paired devices.
-import { call, clock, mistake } from '../api.js'
+import { call, clock, isHosted, mistake } from '../api.js'
 import { useKeys } from '../keys.js'
 import { Button, Field } from '../parts/controls.js'
 import { PinPad, ask, takePin } from '../parts/dialog.js'
@@ -88,30 +88,46 @@ async function pairDevice() {
   })
 }
 
-const revoke = ({ lane }) =>
+const isTill = one => one.for === undefined
+
+const laneName = one =>
+  isTill(one) ? t(`${one.lane} 号收银机`, `Till ${one.lane}`) : t(`${one.lane} 号收银台`, `Lane ${one.lane}`)
+
+const lastCall = ({ last_address: address, last_seen: at }) =>
+  address && t(`${at.slice(5, 10)} ${clock(at)} 来自 ${address}`, `${at.slice(5, 10)} ${clock(at)} from ${address}`)
+
+const afterRevoking = one =>
+  isTill(one)
+    ? t(
+        '该收银机将立即无法收银。重新配对须由总部生成配对码。',
+        'The till stops working at once. Only HQ can pair it again.',
+      )
+    : t(
+        '该设备将立即无法收银。未完成的单可在其他收银台取单。',
+        'The device stops working at once. Another lane can resume its orders.',
+      )
+
+const revoke = one =>
   ask({
-    title: () => t(`解除 ${lane} 号收银台的配对？`, `Unpair lane ${lane}?`),
+    title: () => t(`解除 ${laneName(one)}的配对？`, `Unpair ${laneName(one).toLowerCase()}?`),
     action: () => t('解除配对', 'Unpair'),
     isRisky: true,
-    body: () =>
-      html`<p>
-        ${t('该设备将立即无法收银。未完成的单可在其他收银台取单。', 'The device stops working at once. Another lane can resume its orders.')}
-      </p>`,
-    submit: () => call('DELETE', `/lanes/${lane}`, {}),
+    body: () => html`<p>${afterRevoking(one)}</p>`,
+    submit: () => call('DELETE', `/lanes/${one.lane}`, {}),
   })
 
 const Devices = {
   setup() {
     const lanes = ref([])
     async function read() {
-      lanes.value = (await call('GET', '/lanes')).lanes.filter(one => one.for === 'counter')
+      lanes.value = (await call('GET', '/lanes')).lanes.filter(one => one.for !== 'online')
     }
     const isThis = one => one.lane === session.value.lane
     const andRead = act => () => act().then(read).catch(warn)
     const row = one => html`<li>
       <p>
-        <b>${t(`${one.lane} 号收银台`, `Lane ${one.lane}`)}</b>
-        <small>${one.label}</small>
+        <b>${laneName(one)}</b>
+        <small>${[one.label, lastCall(one)].filter(Boolean).join(' · ')}</small>
       </p>
       ${isThis(one) && html`<small>${t('本机', 'This device')}</small>`}
       ${!isThis(one) && html`<${Button} text=${t('解除配对', 'Unpair')} act=${andRead(() => revoke(one))} />`}
@@ -125,6 +141,18 @@ const Devices = {
     </section>`
   },
 }
+
+const Hosted = () => html`<section class="panel stack">
+  <h2>${t('云端门店', 'Hosted store')}</h2>
+  <p class="hint">
+    ${t(
+      '本店的数据在云端，断网时完全不能收银，请备好手机热点。如需断网收银，请总部在管理后台为本店配置门店主机。' +
+        '已配对的设备在店外也能使用，丢失后请立即解除配对。',
+      "This store runs in the cloud, and can sell nothing without the Internet. Keep a phone's hotspot ready. To sell " +
+        'offline, ask HQ to give the store its own host. A paired device works from anywhere, so unpair a lost one.',
+    )}
+  </p>
+</section>`
 
 export const Settings = {
   setup() {
@@ -148,6 +176,7 @@ export const Settings = {
         <${PrintSettings} />
         ${may('manage') && html`<${Devices} />`}
         ${may('manage') && html`<${ReceptionSettings} />`}
+        ${isHosted.value && html`<${Hosted} />`}
       </div>
     </main>`
   },

@@ -1,5 +1,5 @@
 // Draws what became of a sale: paid, or unknown.
-import { isHostDown } from '../api.js'
+import { isHostDown, isHosted } from '../api.js'
 import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
@@ -120,8 +120,13 @@ function payAgain() {
 
 const hasPayment = () => slot.order.payments.some(isUnused)
 
+const whatToCheck = () =>
+  isHosted.value
+    ? t('检查网络，或改用手机热点。', "Check the Internet, or use a phone's hotspot.")
+    : t('检查主机的电源和网线，以及本机的 Wi-Fi。', "Check the host's power and cable, and this device's Wi-Fi.")
+
 const Advice = () => html`<ol class="advice">
-  <li>${t('检查主机的电源和网线，以及本机的 Wi-Fi。', "Check the host's power and cable, and this device's Wi-Fi.")}</li>
+  <li>${whatToCheck()}</li>
   <li>
     ${t(
       '结果会自动显示。刷新页面，或在其他设备上取单，都不会重复扣款。',
