@@ -20,12 +20,13 @@ WHY = "--reason test"
 class Counter:
     """Makes the calls of the pages at `url`, as a browser does."""
 
-    def __init__(self, url):
-        self.url, tls = url.rstrip("/"), ssl.create_default_context()
+    def __init__(self, url, https=None):
+        """`https` is a handler of urllib. The default one accepts any certificate."""
+        self.url, self.cookies, tls = url.rstrip("/"), http.cookiejar.CookieJar(), ssl.create_default_context()
         tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
         self.opener = urllib.request.build_opener(
-            urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls),
-            urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
+            urllib.request.ProxyHandler({}), https or urllib.request.HTTPSHandler(context=tls),
+            urllib.request.HTTPCookieProcessor(self.cookies))
 
     def call(self, path, body=None, token=None):
         """Returns (status, text); the status is 0 if there is no answer."""

@@ -113,12 +113,15 @@ class Browser:
         self.downloads = pathlib.Path(folder, "downloads")
         self.pictures = pathlib.Path(chain.programs, "pictures")
         self.axe = pathlib.Path(chain.programs, "console/.axe.js").read_text("utf-8")
-        self.driver = start_chromium(folder)
+        self.driver = self.start(folder)
         self.driver.set_script_timeout(120)
         self.first_window = self.driver.current_window_handle
         self.windows = {}  # the handle and the URL of each user's window
         self._addresses = itertools.count(1)
         self._prepare_window()
+
+    def start(self, folder):
+        return start_chromium(folder)
 
     def _prepare_window(self):
         self.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "America/Lima"})

@@ -15,16 +15,15 @@ SYSTEMD = "/lib/systemd/systemd"
 PR_SET_PDEATHSIG = 1
 
 # Run in new namespaces: $1 is the scratch folder, and $2 the target. Unless $1/root is there already, the root is this
-# machine's own, with the installed files of $1/stage.
+# machine's own, with the installed files of $1/stage. Its changes outlast this boot if there is a folder $1/memory.
 BOOT = r"""
 set -e
 cd "$1"
 mount --make-rprivate /
-if [ ! -d root ]; then
-	mkdir room root
-	mount -t tmpfs -o mode=755 tmpfs room
-	mkdir room/work
-	cp -a stage room/upper
+if [ ! -d root/usr ]; then
+	mkdir -p room root
+	if [ -d memory ]; then mount --bind memory/ room; else mount -t tmpfs -o mode=755 tmpfs room; fi
+	[ -d room/work ] || { mkdir room/work && cp -a stage room/upper; }
 	mount -t overlay -o "lowerdir=/,upperdir=room/upper,workdir=room/work" overlay root
 fi
 cd root
@@ -67,7 +66,7 @@ class Machine:
 
     target = "basic.target"
 
-    def __init__(self, case):
+    def __init__(self, case, can_reboot=False):
         """The machine runs until the end of `case`, which is a test or a class of tests."""
         add_cleanup = case.addClassCleanup if isinstance(case, type) else case.addCleanup
         if os.geteuid() != 0:
@@ -77,6 +76,9 @@ class Machine:
         self.dir = scratch_dir(on_disk=True)
         add_cleanup(shutil.rmtree, self.dir, ignore_errors=True)
         self.stage()
+        if can_reboot:
+            os.symlink(scratch_dir(), f"{self.dir}/memory")
+            add_cleanup(shutil.rmtree, os.readlink(f"{self.dir}/memory"), ignore_errors=True)
         self.cgroup = own_cgroup(os.path.basename(self.dir).replace(".", "-"))
         if self.cgroup is None:
             raise unittest.SkipTest("no unified control groups are mounted here")
@@ -98,6 +100,15 @@ class Machine:
                 ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--cgroup", "--uts",
                  "--ipc", "--net", "bash", "-c", BOOT, "boot", self.dir, self.target],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=self.enter_cgroup)
+
+    def reboot(self):
+        """Cut the power, and boot into the enabled services."""
+        self.end()
+        self.remove_cgroup()
+        os.mkdir(self.cgroup)
+        self.target = "multi-user.target"
+        self.boot()
+        self.wait_up()
 
     def wait_up(self):
         """Wait until systemd has reached its target."""
