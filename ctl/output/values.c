@@ -115,9 +115,10 @@ static const char *word_of(const char *field, const char *code)
 							"card_status",   "webhook_state",
 							"pairing_state", NULL };
 	static const char *const word_kinds[] = {
-		"entry",           "store_state",   "host_state", "rule_section", "rules_state",
-		"card_status",     "holding_state", "unit",       "sync_state",   "tender",
-		"migration_state", "finding_state", NULL
+		"entry",         "store_state", "host_state",  "hosted_state",
+		"rule_section",  "rules_state", "card_status", "holding_state",
+		"unit",          "sync_state",  "tender",      "migration_state",
+		"finding_state", NULL
 	};
 	const struct word *found = NULL;
 

@@ -109,7 +109,8 @@ CREATE OR REPLACE FUNCTION trib.give_manager_code(
 BEGIN
 	IF NOT EXISTS (SELECT FROM trib.staff e WHERE e.store = node AND e.staff = number) THEN
 		PERFORM trib.change_staff(
-			node, number, 'add', jsonb_build_object('name', coalesce(name, '店长 Manager'), 'rights', rights), now_ms
+			node, number, 'add',
+			jsonb_build_object('name', coalesce(name, '店长 Manager'), 'rights', rights), now_ms
 		);
 	END IF;
 	RETURN (trib.change_staff(

@@ -1,7 +1,7 @@
 """50 hosted stores with 5,000 articles on a booted machine: memory, idle CPU, a scan over a slow line; needs root
 
-Memory is the agents' PSS after each has sold and sent its catalog. CPU time is that of the agents, trib-hosted and Caddy
-while no counter is open. Chromium adds the round trip to each request. At the end, all stores sell again after a
+Memory is the agents' PSS after each has sold and sent its catalog. CPU time is that of the agents, trib-hosted and
+Caddy while no counter is open. Chromium adds the round trip to each request. At the end, all stores sell again after a
 reboot, an upgrade and a restore."""
 
 import json
@@ -94,7 +94,8 @@ def measure(case, articles, rules, quick):
     result.target("idle CPU", sum(shares.values()), " %", 5, 5)
     times = time_scans(case, case.codes[0], articles, 2 if quick else 25)
     result.row(f"scan to priced line at {ROUND_TRIP_MS} ms, median", statistics.median(times), "ms")
-    result.target("scan to priced line, p95", statistics.quantiles(times, n=20, method="inclusive")[-1], " ms", 250, 250)
+    p95 = statistics.quantiles(times, n=20, method="inclusive")[-1]
+    result.target("scan to priced line, p95", p95, " ms", 250, 250)
 
     def restore():
         case.there("trib-backup tend")

@@ -1,5 +1,5 @@
-// Shows the tokens and managers' codes of a list of stores, and saves them: as pages to print, or as CSV. A hosted store
-// has its counter's address in place of a token.
+// Shows the tokens and managers' codes of a list of stores, and saves them: as pages to print, or as CSV. A hosted
+// store has its counter's address in place of a token.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { moment } from '../format.js'
@@ -19,7 +19,7 @@ const managerLine = item =>
     `Manager’s code for ${item.manager} (number ${item.manager_staff}):`,
   )
 
-const toScan = item => item.token ?? item.counter_url
+const toScan = item => item.token ?? item.counter_url ?? ''
 const endOf = item => moment(item.expires_at ?? item.manager_code_ends)
 
 const instructions = item =>
@@ -101,7 +101,7 @@ export function showStoreTokens({ items, install_command: install }) {
   const issued = items.filter(item => item.manager_code)
   showResult({
     title: () =>
-      issued[0]?.counter_url
+      issued[0] && !issued[0].token
         ? t(`${issued.length} 家云端门店的店长码`, `Hosted stores’ codes: ${issued.length}`)
         : t(`${issued.length} 家门店的入网令牌`, `Enrolment tokens: ${issued.length}`),
     content: () => html`<${Tokens} issued=${issued} skipped=${items.length - issued.length} install=${install} />`,

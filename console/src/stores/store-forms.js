@@ -103,15 +103,13 @@ const topUpsField = store => ({
   ],
 })
 
-const onlyOf = choices => (choices.length === 1 ? String(choices[0]) : undefined)
-
 function regionField(chain, except) {
   const regions = chain.regions.filter(({ region, state }) => region !== except && state !== 'new')
   return {
     name: 'region',
     label: () => t('区域', 'Region'),
     isRequired: true,
-    value: onlyOf(regions.map(({ region }) => region)),
+    value: regions.length === 1 ? String(regions[0].region) : undefined,
     options: [CHOOSE, ...regions.map(({ region, name }) => [String(region), () => regionName(region, name)])],
     hint: () => t('只列出中继已入网的区域。', 'Only regions whose relay has enrolled are listed.'),
   }
@@ -146,7 +144,6 @@ const entityFields = chain => [
     name: 'entity',
     label: () => t('法人主体', 'Legal entity'),
     isRequired: true,
-    value: onlyOf(chain.entities),
     options: [
       CHOOSE,
       ...chain.entities.map(entity => [entity, () => entityName(entity)]),

@@ -148,8 +148,8 @@ const Hosted = () => html`<section class="panel stack">
     ${t(
       '本店的数据在云端，断网时完全不能收银，请备好手机热点。如需断网收银，请总部在管理后台为本店配置门店主机。' +
         '已配对的设备在店外也能使用，丢失后请立即解除配对。',
-      "This store runs in the cloud, and can sell nothing without the Internet. Keep a phone's hotspot ready. To sell " +
-        'offline, ask HQ to give the store its own host. A paired device works from anywhere, so unpair a lost one.',
+      "This store runs in the cloud, and can sell nothing without the Internet. Keep a phone's hotspot ready. " +
+        'To sell offline, ask HQ for a host of its own. A paired device works from anywhere, so unpair a lost one.',
     )}
   </p>
 </section>`

@@ -18,7 +18,7 @@
 #include "hq/api/admin/doctor_alerts.h"
 #include "hq/api/admin/doctor_disk.h"
 #include "hq/api/gate.h"
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/down/down.h"

@@ -8,7 +8,7 @@
 #include "common/io/json_text.h"
 #include "common/io/staff.h"
 #include "common/io/xalloc.h"
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/db/sqljson.h"

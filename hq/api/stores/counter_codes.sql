@@ -41,7 +41,8 @@ WHERE s.code = @store AND s.store > 0
 -- Replaces the code of the store's present host, and makes its settings due.
 UPDATE trib.incarnation i
 SET announced_kinds = NULL, till_code = @terms::jsonb || jsonb_build_object(
-	'code_hash', @code_hash::text, 'expires_ms', greatest(@expires_ms::bigint, (till_code->>'expires_ms')::bigint + 1)
+	'code_hash', @code_hash::text,
+	'expires_ms', greatest(@expires_ms::bigint, (till_code->>'expires_ms')::bigint + 1)
 )
 WHERE i.store = (SELECT store FROM trib.store WHERE code = @store) AND i.state = 'active' AND i.fence_due IS NULL
 RETURNING till_code->>'expires_ms' AS expires_ms

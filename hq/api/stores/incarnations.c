@@ -13,7 +13,7 @@
 
 #include "common/io/log.h"
 #include "hq/core/incarnation_end.h"
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"

@@ -15,7 +15,7 @@
 #include "common/io/staff.h"
 #include "common/io/xalloc.h"
 #include "hq/api/repository.h"
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/db/sqljson.h"

@@ -1,7 +1,7 @@
 /* Admin API: moves a store to another region, and removes one that never had a host. Called by
  * gate.c. */
 #include "common/io/log.h"
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"

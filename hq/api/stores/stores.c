@@ -9,7 +9,7 @@
 #include "common/io/enroll/enroll_token.h"
 #include "common/io/json_text.h"
 #include "hq/api/repository.h"
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/clock.h"
 #include "hq/io/relays/enrolment.h"

@@ -14,8 +14,9 @@ bool api_add_statement(struct book_op *op, struct statement s, int want_rows);
 /* Check that the region has a relay whose addresses HQ knows. False: the request has been answered. */
 bool api_check_relay(struct call *c, int32_t region);
 
-/* Answer with the enrolment code of a store's next host, and the fields of `answer`, which this takes. With the argument
- * `hosted`, the code goes to trib-hosted instead. A hosted store, and one that `had_host`, also get a manager's code. */
+/* Answer with the enrolment code of a store's next host, and the fields of `answer`, which this takes. With the
+ * argument `hosted`, the code goes to trib-hosted instead. A hosted store, and one that `had_host`, also get a
+ * manager's code. */
 void api_reply_next_host(struct call *c, json_t *answer, int32_t region, const char *code,
 			 int64_t expires_ms, bool had_host);
 

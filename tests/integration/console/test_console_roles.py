@@ -178,6 +178,9 @@ ACTIONS = {
     "keep_staff": Action(APPROVES, "POST stores/*/staff/*/settings, POST stores/*/staff/*/code, "
                                    "POST stores/*/staff/*/disable"),
     "replace_host": Action(APPROVES, "POST stores/*/replace"),
+    "replace_lost_host": Action(APPROVES, "POST stores/*/replace, POST stores/*/release"),
+    "pair_till": Action(APPROVES, "POST stores/*/till-code"),
+    "issue_manager_codes": Action(APPROVES, "POST manager-codes", files={"store-tokens": "周敏"}),
     "accept_host": Action(APPROVES, "POST stores/*/accept"),
     "revoke_host": Action(APPROVES, "POST stores/*/revoke"),
     "revoke_earlier_host": Action(APPROVES, "POST stores/*/revoke"),
@@ -1069,9 +1072,52 @@ class Actions(RolesCase):
         self.assertEqual((store["state"], self.hosts()[0]["state"]), ("fenced", "revoked"))
 
     def replace_host(self):
-        self.change_store("Replace host", code=self.start_store())
+        self.change_store("Replace host", code=self.start_store(), is_ready="yes")
         self.assertIn("trib-store enroll", self.finish("/stores"))
         self.assertEqual(self.get(f"stores/{self.store}")["state"], "fenced")
+
+    def replace_lost_host(self):
+        """The dialog with the new host's codes offers the release, and stays open."""
+        self.open_account(self.start_store())
+        self.chain.cut(self.chain.store(self.store), "reset")
+        wait_until(lambda: self.get(f"stores/{self.store}")["state"] == "offline")
+        self.change_store("Replace host", code=self.store)
+        self.approve()
+        self.page.move("/stores")
+        self.click("Finish")
+        self.submit()
+        self.click("Release", ".change-result button")
+        self.page.see(self.words("The release awaits approval.")[0], ".change-result")
+        self.assertIn("trib-store enroll", self.page.text(".secret"))
+        self.click("Done")
+        self.approve()
+        wait_until(lambda: self.hosts()[0]["held"] == 0, what="the release")
+
+    def pair_till(self):
+        self.start_store()
+        self.change_store("Pair a till", lane=7, label="左侧", manager="true")
+        code, host = self.finish("/stores"), self.chain.store(self.store)
+        self.chain.wait_settings(self.store)
+        self.assertEqual(http(f"{host['url']}/v1/pair", "POST", body={"code": code})[2]["lane"], 7)
+
+    def issue_manager_codes(self):
+        """This chain has no domain, so the test writes the request that makes a store a hosted one."""
+        self.register_store()
+        self.post(f"stores/{self.store}/staff", staff="1", name="周敏", rights=["manage"])
+        request = pathlib.Path(self.chain.hq()["data"], "hosted", self.store)
+        request.parent.mkdir(exist_ok=True)
+        request.write_text("a code", "ascii")
+        self.addCleanup(request.unlink)
+        self.begin("/stores", "Hosted stores’ codes")
+        self.submit()
+        self.assertIn("周敏", self.page.text(".listed-stores"))
+        self.approve()
+        self.page.move("/stores")
+        self.click("Finish")
+        self.submit()
+        self.click("Save as CSV")
+        self.expect_file()
+        self.click("Done")
 
     def accept_host(self):
         """tribctl proposes this, and the page finishes it."""

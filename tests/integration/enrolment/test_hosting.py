@@ -40,7 +40,7 @@ class HostingCase(EnrolCase):
         return path.read_text("ascii") if path.exists() else None
 
     def start(self, store):
-        """Start the store's agent, and wait until it has its settings. Returns a function that calls it as Caddy does."""
+        """Start the store's agent, and wait for its settings. Returns a function that calls it as Caddy does."""
         name, relay = f"s{store}.{DOMAIN}", self.chain.relay(1)["endpoints"]
         host = Host(self, counter="yes", counter_domain=name, trusted_proxies="127.0.0.1",
                     console_dir=os.path.join(self.chain.programs, "console"))

@@ -1,4 +1,4 @@
-"""A booted machine with hosted stores, behind Debian's Caddy and with certificates from pebble. tests/bench uses it too.
+"""A booted machine with hosted stores, behind Debian's Caddy and with certificates from pebble. tests/bench uses it.
 
 Clients connect to Caddy from addresses of 127.0.0.0/8, and verify its certificates as a browser does."""
 
@@ -56,7 +56,8 @@ class Tablet(CounterPage):
                        f"certutil -d {store} -A -t C,, -n pebble", input=self.chain.root, shell=True, text=True,
                        check=True)
         flags = [flag for flag in FLAGS if "certificate" not in flag and "resolver" not in flag]
-        return start_chromium(folder, (*flags, "--no-proxy-server", "--host-resolver-rules=MAP * 127.0.0.1"), str(folder))
+        flags += ["--no-proxy-server", "--host-resolver-rules=MAP * 127.0.0.1"]
+        return start_chromium(folder, flags, str(folder))
 
 
 @unittest.skipUnless(all(map(shutil.which, ("restic", "caddy", "pebble"))), "restic, Caddy or pebble is not installed")
@@ -94,8 +95,8 @@ class HostedCase(unittest.TestCase, InstalledChain):
 
     def ask(self, path, body=None, user="owner"):
         """A GET at HQ, or a POST of the body, which must succeed."""
-        status, _, answer = call(HQ + path, "GET" if body is None else "POST", self.tokens[user], body and {**WHY, **body},
-                                 timeout=60)
+        status, _, answer = call(HQ + path, "GET" if body is None else "POST", self.tokens[user],
+                                 body and {**WHY, **body}, timeout=60)
         self.assertLess(status, 300, answer)
         return answer
 

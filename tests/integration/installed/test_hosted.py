@@ -19,7 +19,8 @@ from pebble import CONSOLE
 
 AS_AGENT = "setpriv --reuid trib-hosted-{0} --regid trib-hosted-{0} --clear-groups"
 PROBE = """import socket
-for what, act in (("bind", lambda: socket.socket().bind(("127.0.0.1", 7499))), ("listen", lambda: socket.socket().listen()),
+for what, act in (("bind", lambda: socket.socket().bind(("127.0.0.1", 7499))),
+                  ("listen", lambda: socket.socket().listen()),
                   ("outside", lambda: socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("203.0.113.9", 9)))):
     try:
         act()
@@ -47,7 +48,7 @@ class Hosted(HostedCase):
         page.click("Add store")
         page.type("Name", "西湖店")
         page.type("Store code", "0301")
-        began = time.monotonic()
+        page.choose("Legal entity", "Default entity")
         page.click("Submit")
         page.see("Ready.", ".change-result")
         url, code = page.texts(".secret")
@@ -60,7 +61,6 @@ class Hosted(HostedCase):
         self.top_up(tablet, "6301", 30000)
 
         self.assertEqual((url, tablet.sell(2000)), (f"https://s0301.{CONSOLE}/", 28000))
-        print(f"\nfrom Submit to the first sale: {time.monotonic() - began:.0f} s")
         self.assertEqual([(c["name"][:12], c["secure"]) for c in page.driver.get_cookies()], [("__Host-trib_", True)])
         page.click("Settings")
         page.see("can sell nothing without the Internet")
@@ -85,7 +85,7 @@ class Hosted(HostedCase):
         self.pair("0302", made["manager_code"])
 
         self.assertEqual((statuses[:11], set(statuses)), ([401] * 10 + [429], {401, 429}))
-        rows = wait_until(lambda: [e for e in self.ask("staff-events?store=0302")["items"] if e["kind"] == "code_wrong"])
+        rows = wait_until(lambda: self.ask("staff-events?store=0302&kind=code_wrong")["items"])
         self.assertEqual({row["address"] for row in rows}, {"127.0.0.66"})
 
     def test_case_3_a_store_reaches_neither_another_one_nor_hq(self):
@@ -102,7 +102,7 @@ class Hosted(HostedCase):
         self.assertEqual(thief.call("/v1/session")[0], 401)
         for folder in ("trib-hosted/0304", "trib-hq", "trib-relay"):
             self.expect(2, "Permission denied", f"{AS_AGENT.format('0303')} ls /var/lib/{folder}")
-        self.expect(7, "", f"{AS_AGENT.format('0303')} curl --unix-socket /run/caddy/admin.sock http://localhost/config/")
+        self.expect(7, "", f"{AS_AGENT.format('0303')} curl --unix-socket /run/caddy/admin.sock localhost/config/")
         found = wait_until(lambda: re.search(r"bind (\w+)\nlisten (\w+)\noutside (\w+)",
                                              self.there("journalctl -o cat -u probe@0303")))
         self.assertEqual(found.groups()[:2], ("denied", "denied"))
@@ -117,8 +117,9 @@ class Hosted(HostedCase):
             f"{counter.url}/v1/drafts/S1", json.dumps({"rev": 0, "verb": "sale", "sent": True, "data": {}}).encode(),
             {"Trib-Console": "1", "Content-Type": "application/json"}, method="PUT")).close()
         with counter.line.connect(f"s0305.{CONSOLE}") as link:
-            link.sendall(f"POST /v1/sales HTTP/1.1\r\nHost: s0305.{CONSOLE}\r\nTrib-Console: 1\r\nCookie: {cookie.name}="
-                         f"{cookie.value}\r\nContent-Length: {len(json.dumps(sale))}\r\n\r\n{json.dumps(sale)}".encode())
+            link.sendall(f"POST /v1/sales HTTP/1.1\r\nHost: s0305.{CONSOLE}\r\nTrib-Console: 1\r\n"
+                         f"Cookie: {cookie.name}={cookie.value}\r\n"
+                         f"Content-Length: {len(json.dumps(sale))}\r\n\r\n{json.dumps(sale)}".encode())
             link.recv(1)
 
         counter.line.source = "127.0.0.77"
@@ -145,7 +146,7 @@ class Hosted(HostedCase):
         self.assertNotIn("hosted_state", self.ask("stores/0306"))
         self.expect(3, "", "systemctl is-active trib-hosted@0306.{service,socket}")
 
-        wait_until(lambda: self.ask("stores/0306/incarnations")["items"][1]["held"] > 14000, what="the refill", every=0.5)
+        wait_until(lambda: self.ask("stores/0306/incarnations")["items"][1]["held"] > 14000, 60, "the refill", 0.5)
         self.wait_booked(own)
         self.there("systemctl kill -s KILL own0306")
         back = self.ask("stores/0306/replace", {"yes": True, "hosted": True})
@@ -204,7 +205,7 @@ class Hosted(HostedCase):
 
     def test_case_9_a_request_with_a_path_or_a_line_break_changes_no_file(self):
         def files():
-            return self.there("systemctl start trib-hosted && cat /etc/passwd /etc/tributary/{caddy-sites,hosted.json}; "
+            return self.there("systemctl start trib-hosted; cat /etc/passwd /etc/tributary/{caddy-sites,hosted.json};"
                               "find /etc/tributary /etc/systemd/system /var/lib/trib-hosted -maxdepth 1 || true")
 
         before, code = files(), "AAAA-AAAA-AAAA-AAAA-AAAA-AAAA-AAAA-AAAA"
@@ -221,7 +222,8 @@ class Hosted(HostedCase):
         stranger, token = self.counter("0309"), self.there("cat /var/lib/trib-hosted/0309/admin.token").strip()
         with open(f"{TOP}/store-agent/io/api/routes.h", encoding="ascii") as f:
             routes = re.findall(r'X\("(\w+)", "([^"]+)"', f.read())
-        routes += [("GET", path) for path in ("/livez", "/readyz", "/metrics", "/ca.crt", "/admin.token", "/v1/other")]
+        files = {"/livez", "/readyz", "/metrics", "/ca.crt", "/admin.token"}
+        routes += [("GET", path) for path in ("/v1/other", *files)]
         answers = {}
 
         for method, path in routes:
@@ -234,7 +236,7 @@ class Hosted(HostedCase):
 
         self.assertGreater(len(answers.pop(401)), 50)
         self.assertEqual(answers.pop(400), {"/v1/pair"})
-        self.assertLessEqual(answers.pop(404), {"/livez", "/readyz", "/metrics", "/ca.crt", "/admin.token"})
+        self.assertLessEqual(answers.pop(404), files)
         self.assertEqual(answers, {})
         self.assertIn("<script", stranger.call("/")[1])
 

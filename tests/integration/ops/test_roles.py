@@ -274,6 +274,20 @@ def _(case):
     return [("POST stores/0101/staff/8/code", WHY)]
 
 
+@action("Make the codes of all hosted stores' managers", "批量生成云端门店的店长码")
+def _(case):
+    requests = pathlib.Path(case.chain.hq()["data"], "hosted")  # this chain has no domain, so HQ would make none
+    requests.mkdir(exist_ok=True)
+    (requests / "0201").write_text("a code", "ascii")
+    case.ask("boss", "POST stores/0201/staff", {"staff": "8", "name": "Wu", "rights": ["manage"], **WHY})
+    return [("POST manager-codes", WHY)]
+
+
+@action("Make a till's pairing code", "生成收银机配对码")
+def _(_case):
+    return [("POST stores/0101/till-code", {"lane": 9, **WHY})]
+
+
 @action("Revoke a host, close a store", "吊销主机、闭店")
 def _(case):
     code = case.store("boss")

@@ -1,4 +1,4 @@
-#include "hq/api/stores/hosted.h"
+#include "hq/api/hosted.h"
 
 #include <ctype.h>
 #include <dirent.h>
