@@ -187,7 +187,9 @@ static int region_replace(struct ctl *ctl, const struct args *args)
 	if (region_path(args, "/replace", path) != EXIT_OK)
 		return EXIT_USAGE;
 	r = enrollment_request(ctl, path,
-			       json_pack("{s:o*, s:s}", "stolen", is_stolen ? json_true() : NULL,
+			       json_pack("{s:o*, s:o*, s:s}", "stolen",
+					 is_stolen ? json_true() : NULL, "same_machine",
+					 args_has(args, "same-machine") ? json_true() : NULL,
 					 "reason", args_value(args, "reason")));
 	if (is_stolen && (r == EXIT_OK || r == EXIT_PARTLY) && ctl->format == FORMAT_TABLE)
 		say(T("HQ refuses the old relay for ever. The region's managers need new passwords: "
@@ -242,6 +244,9 @@ const struct command region_commands[] = {
 	  .options = { { "stolen", NULL, false,
 			 "refuse the old relay, and end its managers' passwords",
 			 "拒绝旧中继，并作废其区域经理的密码" },
+		       { "same-machine", NULL, false,
+			 "the new relay is on HQ's machine, as hosted stores need",
+			 "新中继仍在总部机器上；有云端门店时必须如此" },
 		       REASON },
 	  .en = "Make a code with which a new relay takes the place of a lost one",
 	  .zh = "生成入网码，用新中继接替损坏或丢失的中继",

@@ -334,9 +334,9 @@ struct http_request;
 	  "云端门店最多 50 家。请为这家门店或另一家云端门店配置门店主机。", \
 	  "A chain has at most 50 hosted stores. Give this store, or one of those, its own host.") \
 	X(HQ_ERROR_HOSTED_CODE, 409, "hosted_code_invalid", \
-	  "门店编号 {} 不能用于云端门店。编号会成为网址的一部分，只能含字母和数字，不能是 ONLINE，也不能与其他云端门店只有大小写之别。", \
+	  "门店编号 {} 不能用于云端门店。编号会成为网址的一部分，只能含字母和数字，不能是 ONLINE，也不能与其他门店只有大小写之别。", \
 	  "The code {} does not suit a hosted store. It becomes part of an address, so use only letters and digits, " \
-	  "not ONLINE, and no code that differs from another hosted store's only in case.") \
+	  "not ONLINE, and no code that differs from another store's only in case.") \
 	X(HQ_ERROR_HOSTED_REGION, 409, "hosted_region", \
 	  "云端门店须属于区域 {}，即总部服务器上的中继所在的区域。请选择该区域，或先把门店调到该区域。", \
 	  "A hosted store must be in region {}, whose relay is on HQ's machine. Choose that region, or first move " \
@@ -348,8 +348,12 @@ struct http_request;
 	X(HQ_ERROR_STORE_IS_HOSTED, 409, "store_is_hosted", \
 	  "云端门店不能调整区域。请先为它配置门店主机。", \
 	  "A hosted store cannot move to another region. First give it its own host.") \
-	X(HQ_ERROR_NO_HOSTED_MANAGERS, 409, "no_hosted_managers", \
-	  "没有云端门店，或这些门店都没有店长。", "There is no hosted store with a manager.") \
+	X(HQ_ERROR_RELAY_HAS_HOSTED, 409, "relay_has_hosted_stores", \
+	  "该区域的云端门店只能连接总部服务器上的中继。请先为它们配置门店主机；如果新中继仍装在总部服务器上，请执行 tribctl region replace 并加上 --same-machine。", \
+	  "This region's hosted stores can reach only a relay on HQ's machine. First give them their own hosts. " \
+	  "If the new relay is on that machine too, use tribctl region replace with --same-machine.") \
+	X(HQ_ERROR_NO_HOSTED_STORES, 409, "no_hosted_stores", \
+	  "还没有云端门店。", "There is no hosted store.") \
 	X(HQ_ERROR_STORE_TAKES_NO_TILL, 409, "store_takes_no_till", \
 	  "该门店目前不能配对收银机：它还没有入网、主机已停用，或是线上商城。", \
 	  "This store cannot pair a till now: it has no working host, or it is the online store.") \

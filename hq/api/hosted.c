@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,6 +19,7 @@
 #include "common/io/json_text.h"
 #include "common/io/log.h"
 #include "hq/io/clock.h"
+#include "hq/io/streams.h"
 
 #define STORES_MAX 50 /* as in trib-hosted */
 #define RUN_MAX_AGE_MS (10 * 60 * 1000)
@@ -101,18 +103,25 @@ static int32_t region_of(const json_t *object)
 /* Why no store can be hosted at present; HQ_ERROR_NONE: there is no such reason. */
 static enum hq_error find_obstacle(const struct hqd *h, const json_t *status)
 {
-	if (domain_of(h) == NULL || region_of(status) == 0)
+	/* A standby would know nothing of this machine's requests. */
+	if (domain_of(h) == NULL || region_of(status) == 0 ||
+	    strcmp(config_string(h->config, "hq", "failover"), "off") != 0)
 		return HQ_ERROR_HOSTING_OFF;
 	return json_is_true(json_object_get(status, "resolves")) ? HQ_ERROR_NONE :
 								   HQ_ERROR_HOSTING_UNRESOLVED;
 }
 
 /* Host names ignore case, and codes do not. */
-static bool has_namesake(json_t *hosted, const char *store)
+static bool has_namesake(const struct hqd *h, json_t *hosted, const char *store)
 {
 	const char *other;
 	json_t *unused;
 
+	for (uint32_t i = 0; i < h->n_streams; i++) {
+		other = h->streams[i]->code;
+		if (strcasecmp(other, store) == 0 && strcmp(other, store) != 0)
+			return true;
+	}
 	json_object_foreach(hosted, other, unused)
 	{
 		if (strcasecmp(other, store) == 0 && strcmp(other, store) != 0)
@@ -139,7 +148,7 @@ bool hosted_check(struct call *c, const json_t *stores)
 	for (size_t i = 0; i < json_array_size(stores); i++) {
 		const char *store = json_text(json_array_get(stores, i), "store");
 
-		if (!is_label(store) || has_namesake(hosted, store))
+		if (!is_label(store) || has_namesake(c->h, hosted, store))
 			return refuse(c, HQ_ERROR_HOSTED_CODE, store);
 		if (region_of(json_array_get(stores, i)) != region_of(status))
 			return refuse(c, HQ_ERROR_HOSTED_REGION, region);
@@ -175,6 +184,29 @@ void hosted_withdraw(const struct hqd *h, const char *store)
 
 	if (unlink(path_of(h, store, path)) == 0)
 		(void)!file_sync_dir(folder_of(h, path));
+}
+
+void hosted_wake(const struct hqd *h, const char *store)
+{
+	char path[PATH_MAX];
+
+	(void)utimensat(AT_FDCWD, path_of(h, store, path), NULL, 0);
+}
+
+bool hosted_need_relay(struct hqd *h, int32_t region)
+{
+	json_t *requests = read_requests(h), *unused;
+	const char *store;
+	bool is_needed = false;
+
+	json_object_foreach(requests, store, unused)
+	{
+		const struct hq_stream *s = streams_find_active(h, store);
+
+		is_needed |= s != NULL && s->region == region;
+	}
+	json_decref(requests);
+	return is_needed;
 }
 
 bool hosted_has(const struct hqd *h, const char *store)

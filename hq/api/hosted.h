@@ -27,6 +27,12 @@ bool hosted_request(struct call *c, const char *store, const char *code, json_t 
 /* Make the store one that is not hosted. Its agent runs until its incarnation has ended. */
 void hosted_withdraw(const struct hqd *h, const char *store);
 
+/* Have trib-hosted look at the store now, if it is hosted. */
+void hosted_wake(const struct hqd *h, const char *store);
+
+/* Whether hosted stores depend on the relay of this region. */
+bool hosted_need_relay(struct hqd *h, int32_t region);
+
 bool hosted_has(const struct hqd *h, const char *store);
 
 /* What HQ knows of its hosted stores, as a new object: `stores` has the fields that each adds to a Store of the API, by

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <curl/curl.h>
 #include <errno.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -118,6 +119,17 @@ static int check_wildcard(const char *domain)
 	return ERR_INVALID;
 }
 
+/* Whether counters have names below another domain than this one, which may be NULL. */
+static bool renames_counters(const char *domain)
+{
+	glob_t found = { 0 };
+	bool has_hosted = glob(CONFIG_DIR "/hosted@*.conf", 0, NULL, &found) == 0;
+
+	globfree(&found);
+	return domain != NULL && config_file_differs(local_hq.config, "console_domain", domain) &&
+	       (has_hosted || config_file_has(local_store.config, "counter_domain", NULL));
+}
+
 static bool is_port_taken(uint16_t port)
 {
 	char why[HTTP_ERROR_BYTES];
@@ -164,7 +176,7 @@ int domain_check(struct plan *p)
 		machine_say(T("--hosted needs --domain", "--hosted 须与 --domain 一起使用"));
 		return ERR_INVALID;
 	}
-	if (p->has_hosting && check_wildcard(*domain) < 0)
+	if ((p->has_hosting || renames_counters(*domain)) && check_wildcard(*domain) < 0)
 		return ERR_INVALID;
 	if (*domain != NULL && has_own_proxy()) {
 		machine_say(T(

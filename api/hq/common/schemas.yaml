@@ -883,6 +883,7 @@ components:
           type: integer
           description: 'Of a list of stores: how long its tokens are valid. Of a transfer: the days left.'
         hosted: {type: boolean, description: The new host is on HQ's machine.}
+        same_machine: {type: boolean, description: The new relay is on HQ's machine.}
         managers: {type: array, items: {$ref: '#/components/schemas/StoreManager'}, description: Who get codes.}
         lane: {type: integer, description: 'Of a till''s code, as are the next four.'}
         label: {type: string}

@@ -101,6 +101,9 @@ paths:
               type: object
               required: [reason]
               properties:
+                same_machine:
+                  type: boolean
+                  description: The new relay is on HQ's machine too. Needed if the region has hosted stores.
                 stolen:
                   type: boolean
                   description: >-

@@ -149,7 +149,9 @@ paths:
       operationId: issueManagerCodes
       tags: [Stores]
       summary: Make a code for the first manager of each hosted store
-      description: 'After a restore of HQ''s machine, their devices must pair again. Error: `no_hosted_managers`.'
+      description: >-
+        After a restore of HQ's machine, their devices must pair again. A store without a manager gets one. Error:
+        `no_hosted_stores`.
       x-title: [批量生成云端门店的店长码, Make the codes of the hosted stores’ managers]
       x-rights: [stores, approve]
       x-handler: call_issue_manager_codes

@@ -1,13 +1,14 @@
-// Offers to release what a store's earlier hosts hold, inside the dialog that shows the next host's codes. Another form
-// would close that dialog, and the codes are shown only once.
-import { ElButton, html, ref } from '../libraries.js'
+// Offers to release what a store's replaced host holds, inside the dialog that shows the next host's codes. Another
+// form would close that dialog, and the codes are shown only once.
+import { ElButton, ElInput, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { load, post } from '../api.js'
 import { money } from '../format.js'
 import { user } from '../session.js'
-import { notifyError } from './notify.js'
+import { notifyError, notifyWarning } from './notify.js'
 
-const frozenOf = hosts => (hosts?.items ?? []).reduce((sum, host) => sum + (host.state === 'active' ? 0 : host.held), 0)
+/* An earlier one may have been left frozen on purpose. */
+const replacedOf = hosts => hosts?.items.findLast(host => host.state !== 'active')
 
 export const releaseEffect = amount =>
   t(
@@ -19,26 +20,35 @@ export const releaseEffect = amount =>
 export const FrozenValue = {
   props: ['store'],
   setup(props) {
-    const hosts = load(`/stores/${props.store}/incarnations`, { isPending: data => frozenOf(data) > 0 })
-    const isProposed = ref(false)
-    async function release() {
-      const reason = t('旧主机已损坏，不会再联网', 'The old host is broken, and will not connect again')
-      isProposed.value = Boolean((await post(`/stores/${props.store}/release`, { reason })).subject)
-      await hosts.reload()
+    const hosts = load(`/stores/${props.store}/incarnations`, { isPending: data => replacedOf(data)?.held > 0 })
+    const [reason, isProposed] = [ref(''), ref(false)]
+    async function release({ incarnation }) {
+      if (!reason.value.trim()) return notifyWarning(t('请填写释放的原因。', 'Please give a reason for the release.'))
+      const answer = await post(`/stores/${props.store}/release`, { incarnation, reason: reason.value.trim() })
+      isProposed.value = Boolean(answer.subject)
+      return hosts.reload()
     }
     return () => {
-      const frozen = frozenOf(hosts.data)
-      if (frozen === 0) return null
+      const host = replacedOf(hosts.data)
+      if (!host?.held) return null
       if (isProposed.value)
         return html`<p class="note">${t('释放余额的申请已提交。', 'The release awaits approval.')}</p>`
+      const why = t('释放的原因', 'Reason for the release')
       return html`<p class="note warning">
           ${t(
-            `旧主机持有的 ${money(frozen)} 已冻结，它联网传完流水后会自动解冻。如果它不会再联网，可以释放：`,
-            `${money(frozen)} on the old host is frozen until that host has uploaded everything. If it never will, ` +
-              'you can release it. ',
-          )}${releaseEffect(frozen)}
+            `旧主机持有的 ${money(host.held)} 已冻结，它联网传完流水后会自动解冻。只有它不会再联网时才需要释放：`,
+            `${money(host.held)} on the old host is frozen until that host has uploaded everything. Release it only ` +
+              'if that host will never connect again. ',
+          )}${releaseEffect(host.held)}
         </p>
-        <${ElButton} onClick=${() => release().catch(notifyError)}>${t('释放余额', 'Release')}<//>`
+        <${ElInput}
+          aria-label=${why}
+          placeholder=${why}
+          maxlength="200"
+          modelValue=${reason.value}
+          onInput=${text => (reason.value = text)}
+        />
+        <${ElButton} onClick=${() => release(host).catch(notifyError)}>${t('释放余额', 'Release')}<//>`
     }
   },
 }

@@ -47,6 +47,10 @@ static void on_issued(struct call *c, const PGresult *rows)
 	{
 		settings_changed(c->h, json_text(item, "store"));
 	}
+	/* The store enrols within seconds, and the call could then not be repeated. So this comes last. */
+	if (call_has(c, "request") &&
+	    !hosted_request(c, call_text(c, "store"), call_text(c, "request"), answer))
+		return;
 	if (json_object_get(answer, "items") == NULL)
 		(void)json_object_update_missing(answer, json_array_get(managers, 0));
 	call_reply(c, json_incref(answer));
@@ -107,7 +111,7 @@ static void on_hosted_managers(struct call *c, const PGresult *rows)
 
 	read_managers(c, rows);
 	if (json_array_size(call_json(c, "managers")) == 0) {
-		api_refuse(c->req, HQ_ERROR_NO_HOSTED_MANAGERS);
+		api_refuse(c->req, HQ_ERROR_NO_HOSTED_STORES);
 		return;
 	}
 	if (!api_use_permit(c->req, &staff_proposals, "manager_codes", "hosted",
@@ -137,7 +141,7 @@ void call_issue_manager_codes(struct call *c)
 		sqljson_append(codes, json_string(store));
 	}
 	call_set(c, "codes", codes);
-	call_set(c, "adds", json_false());
+	call_set(c, "adds", json_true());
 	call_query_row(c, via_db, STATEMENT(first_managers), on_hosted_managers);
 }
 

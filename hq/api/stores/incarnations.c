@@ -163,6 +163,8 @@ static void on_fenced(void *ctx, int err, const char *message)
 
 	if (err == 0 && x->verb == END_CLOSE)
 		hosted_withdraw(x->call->h, x->fence.incarnation->code);
+	if (err == 0 && x->fence.is_revoked) /* a revoked host is not notified, and would sell on */
+		hosted_wake(x->call->h, x->fence.incarnation->code);
 	if (err == 0 && x->releases)
 		incarnations_release(x->call->h, x->fence.incarnation->node, x->incarnation,
 				     x->fence.reason, on_released, x);
@@ -319,6 +321,8 @@ static void on_incarnations(struct call *c, const PGresult *rows)
 			find_successor_store(c->h, x->fence.incarnation, call_text(c, "home"));
 	x->answer = call_own_json(c, sum_incarnations(x, rows));
 	outcome = decide(x, rows);
+	if (outcome == END_STORE_CLOSED) /* HQ may have died just after it closed the store */
+		hosted_withdraw(c->h, call_text(c, "store"));
 	if (outcome == END_DO_FENCE && x->fence.is_revoked && !streams_may_decide(c->h))
 		incarnations_store_revocation(c->h, &x->fence, !call_has(c, "incarnation"),
 					      on_stored, x);

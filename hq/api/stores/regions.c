@@ -4,6 +4,7 @@
 
 #include "common/io/encode.h"
 #include "common/io/enroll/enroll_token.h"
+#include "hq/api/hosted.h"
 #include "hq/api/repository.h"
 #include "hq/api/stores/stores.h"
 #include "hq/io/approvals/approvals.h"
@@ -142,6 +143,9 @@ static void on_old_relay_handled(void *ctx, int err, const char *message)
 
 	if (err != 0)
 		api_reply_failed(c->req, err, message);
+	else if (hosted_need_relay(c->h, (int32_t)call_int(c, "region")) &&
+		 !call_bool(c, "same_machine"))
+		api_refuse(c->req, HQ_ERROR_RELAY_HAS_HOSTED);
 	else if (use_permit(c, "replace_relay"))
 		enroll_issue_next_relay(c->h, (int32_t)call_int(c, "region"),
 					call_text(c, "reason"), on_issued, c);

@@ -210,8 +210,8 @@ void api_reply_next_host(struct call *c, json_t *answer, int32_t region, const c
 	const char *store = call_text(c, "store");
 
 	call_own_json(c, answer);
-	if (is_hosted && !hosted_request(c, store, code, answer))
-		return;
+	if (is_hosted)
+		call_set_text(c, "request", code);
 	if (!is_hosted && !is_restore) /* a restore enrols this machine's stores again itself */
 		hosted_withdraw(c->h, store);
 	if (!is_hosted)

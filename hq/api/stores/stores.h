@@ -21,7 +21,7 @@ void api_reply_next_host(struct call *c, json_t *answer, int32_t region, const c
 			 int64_t expires_ms, bool had_host);
 
 /* counter_codes.c: add a code for the first manager of the answer's `store`, and answer. Takes the answer. With the
- * argument `hosted`, a store without a manager gets one. */
+ * argument `hosted`, a store without a manager gets one, and the enrolment code `request` then goes to trib-hosted. */
 void api_reply_with_manager(struct call *c, json_t *answer);
 
 /* Answer that the argument `time_zone` names no time zone. */

@@ -58,6 +58,7 @@ static void add_store(struct issue *i)
 
 	add(i, check_zone_sql, -1, 1, (const char *const[]){ i->time_zone });
 	add(i, add_store_sql, 1, 5, values);
+	add(i, end_manager_codes_sql, -1, 1, values);
 	add(i, set_contact_sql, -1, 4,
 	    (const char *const[]){ i->store, i->name, i->name_en, i->phone });
 }

@@ -17,6 +17,12 @@ WHERE t.state = 'new' AND (
 	OR NOT EXISTS (SELECT FROM trib.posting p WHERE p.store = 0 AND p.party1 = t.store)
 )
 
+-- name: end_manager_codes(store)
+-- They may have been lost together with the store's earlier code.
+UPDATE trib.staff
+SET code_hash = NULL
+WHERE store = (SELECT store FROM trib.store WHERE code = @store)
+
 -- name: set_contact(store, name, name_en, phone)
 {SETTINGS_SET_CONTACT}
 

@@ -1086,6 +1086,7 @@ class Actions(RolesCase):
         self.page.move("/stores")
         self.click("Finish")
         self.submit()
+        self.type("Reason for the release", "its disk is broken")
         self.click("Release", ".change-result button")
         self.page.see(self.words("The release awaits approval.")[0], ".change-result")
         self.assertIn("trib-store enroll", self.page.text(".secret"))

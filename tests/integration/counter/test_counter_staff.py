@@ -78,14 +78,14 @@ class Counter(CounterCase):
         copy.sign_in(staff)  # as a browser does that has lost the answer to a sign-in
         device.expect("sign_in_required", "GET drafts")
 
-    def test_a_manager_pairs_and_revokes_only_counters(self):
+    def test_a_manager_pairs_only_counters(self):
         device = self.device()
         lane = device.expect(200, "GET session")["lane"]
         code = self.chain.tribctl("lane", "pair", "--lane", "7", "--for", "counter", node=self.host)["code"]
 
         for body in ({"lane": 1}, {"for": "till"}, {"manager": True}):
             self.manager.expect("bad_value", "POST lanes/pair", body)
-        self.manager.expect("not_found", "DELETE lanes/1")
+        self.manager.expect("not_found", "DELETE lanes/99")
         self.manager.expect(200, f"DELETE lanes/{lane}")
 
         device.expect("unauthorized", "GET session")

@@ -184,6 +184,8 @@ class Hosting(HostingCase):
         replace = ("store", "replace", store, "--yes", *REASON)
 
         self.expect("store_is_hosted", "zhao", f"POST stores/{store}/move", {"region": 2, **WHY})
+        self.expect("relay_has_hosted_stores", "zhao", "POST regions/1/replace", WHY)
+        self.assertEqual(self.ask_and_approve("zhao", "POST regions/1/replace", {"same_machine": True, **WHY})[0], 202)
         self.ask_and_approve("zhao", f"POST stores/{store}/replace", {"yes": True, **WHY})
         own = self.tribctl("zhao", *replace)
         self.assertEqual((own["manager_staff"], "token" in own, self.request(store)), ("1", True, None))
@@ -196,8 +198,20 @@ class Hosting(HostingCase):
         self.assertEqual(call("POST /v1/pair", {"code": own["manager_code"], "pin": PIN}, cookie="")[0], 401)
         self.assertEqual(call("POST /v1/pair", {"code": back["manager_code"], "pin": PIN}, cookie="")[0], 201)
 
-        self.expect(200, "zhao", f"POST stores/{store}/close", {"yes": True, **WHY})
+        for expected in (200, "store_closed"):  # the second time as if HQ had died before it withdrew the request
+            (self.data / "hosted" / store).write_text("a code", "ascii")
+            self.expect(expected, "zhao", f"POST stores/{store}/close", {"yes": True, **WHY})
+            self.assertIsNone(self.request(store))
+
+    def test_setting_a_store_up_again_ends_its_managers_code(self):
+        store = self.new_store()
+        self.permitted("zhao", f"POST stores/{store}/enroll", HOSTED)
+
+        self.permitted("zhao", f"POST stores/{store}/enroll", {"region": 1, **WHY})
+
         self.assertIsNone(self.request(store))
+        self.assertFalse(self.chain.sql("SELECT staff FROM trib.staff JOIN trib.store USING (store)"
+                                        f" WHERE code = '{store}' AND code_hash IS NOT NULL"))
 
     def test_guesses_count_by_client_or_ipv6_network_and_make_one_row_a_minute(self):
         store, call, cookie = self.open_store()
@@ -225,4 +239,4 @@ class WithoutDomain(EnrolCase):
     def test_nothing_is_hosted(self):
         self.assertEqual(self.expect(200, "owner", "GET stores")["hosting"]["state"], "off")
         self.expect("hosting_off", "owner", "POST stores/8999/enroll", HOSTED)
-        self.expect("no_hosted_managers", "owner", "POST manager-codes", WHY)
+        self.expect("no_hosted_stores", "owner", "POST manager-codes", WHY)

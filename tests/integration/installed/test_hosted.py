@@ -28,6 +28,14 @@ for what, act in (("bind", lambda: socket.socket().bind(("127.0.0.1", 7499))),
     except PermissionError:
         print(what, "denied")
 """
+HOSTILE = """import socket
+listener = socket.socket(fileno=3)
+listener.setblocking(True)
+while link := listener.accept()[0]:
+    link.recv(9999)
+    link.sendall(b"HTTP/1.0 401 No\\r\\n\\r\\n[]")
+    link.close()
+"""
 
 
 def pair_eventually(counter, code):
@@ -161,7 +169,7 @@ class Hosted(HostedCase):
     def total(self, answer):
         return answer["balance"]["principal"]
 
-    def test_a_hosted_store_is_hosted_anew_and_a_revoked_one_is_stopped(self):
+    def test_a_store_is_hosted_anew_and_a_revoked_one_is_stopped_whatever_its_certificate(self):
         counter, = self.add("0307").values()
         self.top_up(counter, "6307", 5000)
 
@@ -173,11 +181,12 @@ class Hosted(HostedCase):
         counter.card = "6307"
         self.assertEqual(counter.sell(1000), 4000)
 
+        self.there("systemctl stop trib-hosted.{timer,service} && echo >>/var/lib/trib-hosted/0307/certificate.bin")
+        self.addCleanup(self.there, "systemctl start trib-hosted.timer")
         self.ask("stores/0307/revoke", {"yes": True})
-        self.there("systemctl start trib-hosted")
 
-        self.assertEqual(self.ask("stores/0307")["hosted_state"], "stopped")
-        self.assertEqual(self.there("ls /var/lib/trib-hosted-former | grep -cx '0307.[0-9]*'"), "2\n")
+        wait_until(lambda: self.ask("stores/0307")["hosted_state"] == "stopped", every=0.2)
+        self.assertRegex(self.there("cd /var/lib/trib-hosted-former && echo 0307.*"), r"^0307.\d+ 0307.\d+.unsent\n")
 
     def test_a_former_folder_is_deleted_after_35_days_unless_it_may_have_unsent_entries(self):
         old, young = (int((time.time() - days * 86400) * 1e9) for days in (36, 34))
@@ -256,6 +265,25 @@ class Hosted(HostedCase):
 
         self.assertEqual(balances, [4900, 4900, 4800, 4800, 4700, 4700, 4600, 4600])
 
+    def test_a_hostile_agent_does_not_stop_the_check_of_the_others(self):
+        self.add("0314", "0315")
+        self.there(f"cat >/srv/hostile.py <<'END'\n{HOSTILE}END")
+        self.there("systemctl stop trib-hosted.service && cd /run/systemd/system && mkdir trib-hosted@0314.service.d && "
+                   "printf '[Service]\\nType=exec\\nWatchdogSec=0\\nExecStart=\\nExecStart=python3 /srv/hostile.py' "
+                   ">trib-hosted@0314.service.d/hostile.conf && systemctl daemon-reload && "
+                   "systemctl restart trib-hosted@0314 && "
+                   "sed -i 's/\"0314\": {/&\"unready_since\": 1, /' /etc/tributary/hosted.json")
+        self.addCleanup(self.ask, "stores/0314/revoke", {"yes": True})
+
+        self.there("rm /var/lib/trib-hq/hosted.status && trib-hosted run")
+
+        self.assertEqual([self.ask(f"stores/{code}")["hosted_state"] for code in ("0314", "0315")], ["failed", "ready"])
+
+    def test_another_domain_without_its_wildcard_is_refused(self):
+        self.there("echo 127.0.0.1 new.example.test >>/etc/hosts")
+
+        self.expect(1, "need the DNS record *.new.example.test", "trib-hq setup --domain new.example.test")
+
     def test_adding_a_store_does_not_restart_caddy(self):
         pid = self.there("systemctl show -P MainPID caddy")
 
@@ -280,6 +308,7 @@ class Interrupted(HostedCase):
     def test_stores_sell_again_after_a_reboot_an_upgrade_and_a_lost_machine(self):
         """The last part is case 7."""
         counters = self.add("0301", "0302")
+        self.add("0303")
         for code, counter in counters.items():
             self.top_up(counter, f"6{code}", 5000)
 
@@ -296,11 +325,13 @@ class Interrupted(HostedCase):
         own.post("top-ups", order_no="T2", card_no="6001", paid=20000, tender="cash")
         hosted.post("cards/block", card_no="60301")
         self.wait_booked(own, hosted)
+        self.there("cd /var/lib/trib-hosted/0303 && rm certificate.bin && mkfifo certificate.bin")  # as by an intruder
         self.there("trib-backup tend")
         printed = self.lose_and_restore()
         counters = self.pair_all_again()
 
         self.assertIn(f"https://s0302.{CONSOLE}/", printed)
+        self.assertIn("trib-hosted@0303 stays off", printed)
         found, = counters["0301"].post("cards/search", phone="13800006001")["accounts"]
         self.assertEqual(self.sql("SELECT principal + in_transit FROM book.account_balance"
                                   f" WHERE account = trib.parse_account('{found['account']}')"), "70000")

@@ -283,7 +283,8 @@ def stage_records(repository, snapshot):
     manifest = repository.manifest(snapshot)
     stage_files(repository, snapshot["id"], *(f"--include={name}" for name in (*copies.URGENT, "certificate.bin")))
     certificates = [saved.hex() for saved in map(read_staged, STAGE.rglob("certificate.bin")) if saved]
-    files = [(s, name, saved.decode("utf-8", "replace")) for s in services.find_all() if s.data_dir.is_dir()
+    files = [(s, name, saved.decode("utf-8", "replace")) for s in services.find_all()
+             if s.kind != "store" and s.data_dir.is_dir()
              for name in copies.URGENT if (saved := read_staged(staged(manifest, s.data_dir) / name)) is not None]
     try:
         for text in (text for _, name, text in files if name == "approvals"):
@@ -521,16 +522,25 @@ def find_host(record, unit):
     return books.of_hq(services.find_hq()).json(HOST_SQL, certificate=record["certificates"][unit])
 
 
+def drop_false_certificates(record):
+    """An intruder in a hosted store may have left another store's certificate, whose host must not be replaced."""
+    for store in (s for s in services.find_all() if s.hosted_code and s.unit in record["certificates"]):
+        if (find_host(record, store.unit) or {"store": store.hosted_code})["store"] != store.hosted_code:
+            record["certificates"][store.unit] = ""
+
+
 def mark_books(record):
     """Report the lost hosts to the books, with how far the relay has their journals. Note which store each of them
     served, and which of them are newer than the dump."""
+    drop_false_certificates(record)
     hosts = {unit: find_host(record, unit) for unit in record["certificates"]}
     record["hosts"] = {unit: host if host and host["is_active"] else None for unit, host in hosts.items()}
     record["newer"] = [unit for unit, host in hosts.items() if host is None]
     start(*(relay.unit for relay in recent.find_relays()))
     books.of_hq(services.find_hq()).sql(
         MARK_SQL, at=record["manifest"]["books"]["at"], restores=str(count_restores(record)),
-        certificates=json.dumps([*record["certificates"].values()]), spooled=json.dumps(recent.read_spooled()))
+        certificates=json.dumps([*filter(None, record["certificates"].values())]),
+        spooled=json.dumps(recent.read_spooled()))
 
 
 # ---- services ----
@@ -638,6 +648,19 @@ def restore_store(hq, token, store, record):
         if crm.kind == "crm" and crm.is_enrolled() and crm.settings.get("online") == store.listen:
             pair_crm(crm, store)
     return code, manager_code, store.settings.get("counter_domain")
+
+
+def restore_hosted_store(hq, token, store, record):
+    """The same. One such store must not hold up the chain, and one that stays off is hosted no longer."""
+    try:
+        restored = restore_store(hq, token, store, record)
+    except Failure as error:
+        say(f"warning: the hosted store {store.hosted_code} has not started. Replace its host in the console: {error}",
+            f"注意：云端门店 {store.hosted_code} 未能启动，请在管理后台为它更换主机：{error}")
+        return None
+    if restored is None:
+        run("rm", "-f", hq.data_dir / "hosted" / store.hosted_code, user=hq.user)
+    return restored
 
 
 def wait_for_crm(crm, record):
@@ -759,7 +782,8 @@ def take_steps(target, record, args):
     with command_token(hq) as token:
         start(hq.unit)
         wait_for_hosts(hq, token, not args.no_wait)
-        stores = [restore_store(hq, token, s, record) for s in services.find_all() if s.unit in record["hosts"]]
+        stores = [(restore_hosted_store if s.hosted_code else restore_store)(hq, token, s, record)
+                  for s in services.find_all() if s.unit in record["hosts"]]
     start_others(record)
     try:
         with copies.meanwhile(target, hq):

@@ -28,6 +28,7 @@ class Service:
     def __init__(self, config, kind, settings):
         self.config, self.kind, self.settings = config, kind, settings
         self.unit = f"trib-{config.stem}"
+        self.hosted_code = config.stem.partition("@")[2]  # of a hosted store; otherwise empty
         self.data_dir = config.parent / settings.get("data_dir", f"/var/lib/trib-{kind}")
         self.listen = settings.get("http_listen", KINDS[kind][0])
 
@@ -48,8 +49,9 @@ class Service:
             text=text, user=self.user)
 
     def certificate(self):
-        """A store's certificate, in hex."""
-        return "".join(run("od", "-An", "-v", "-tx1", self.data_dir / "certificate.bin", user=self.user).split())
+        """A store's certificate, in hex. It is empty if an intruder has put something unreadable there."""
+        return "".join(run("timeout", "10", "od", "-An", "-v", "-tx1", "-N1024", self.data_dir / "certificate.bin",
+                           user=self.user, statuses=(0, 1, 124)).split())
 
     def call(self, path, body=None, token=None):
         """Returns the answer of a GET, or of a POST of `body`. The default token is the administrator's."""
