@@ -345,9 +345,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	unanswered_init(s);
 	holdings_run_init(&s->holdings);
 	formats_init(&s->formats, settings->upgrade_status);
-	printer_init(&d->api.printer, loop, &settings->printer);
 	r = next_dir_enter(s->data_dir, err);
-	printer_load_choice(&d->api.printer, s->data_dir);
 	upgrade_request_init(&s->upgrade, s->data_dir, settings->upgrade_status);
 	if (r == 0)
 		r = identity_load(s->data_dir, &s->identity, err);
@@ -383,6 +381,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	page_scan_start(&s->scan, loop, journal_database(s->journal), false);
 	member_sync_start(s);
 	payment_sender_start(s);
+	printers_start(s, &settings->printer);
 	log_event(LOG_LEVEL_NOTICE, "started", "store=%s incarnation=%u seq=%llu port=%u",
 		  s->identity.agent.store, s->identity.agent.incarnation,
 		  (unsigned long long)s->agent->durable.seq,
@@ -407,7 +406,7 @@ void daemon_close(struct daemon *d)
 	unanswered_finish(s);
 	pin_worker_destroy(d->api.pins);
 	counter_finish(&d->api.counter);
-	printer_finish(&d->api.printer);
+	printers_stop(s);
 	ev_prepare_stop(s->loop, &d->prepare);
 	ev_timer_stop(s->loop, &d->tick);
 	disk_stop(s);

@@ -148,7 +148,9 @@ bool routes_may_be_large(void *ctx, const struct http_request *req)
 	const struct route *r = find_route(http_method(req), http_path(req), &match);
 	struct caller who;
 
-	return r != NULL && (r->handle == handle_close_day || r->handle == handle_print) &&
+	return r != NULL &&
+	       (r->handle == handle_close_day || r->handle == handle_print ||
+		r->handle == handle_slip_save) &&
 	       find_caller(s, req, &who);
 }
 

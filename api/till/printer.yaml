@@ -1,4 +1,4 @@
-# Printing, and the printer.
+# Printing, the printers, and the slips that wait for them.
 paths:
   /v1/print:
     post:
@@ -6,9 +6,9 @@ paths:
       tags: [Counter]
       summary: Print an image on the host's printer, or open its cash drawer
       description: >-
-        The agent sends an ESC/POS raster and a cut to its printer (`GET /v1/printer`), and answers when the printer has
-        taken them, within a minute. The body may have up to 2 MiB. With eight jobs waiting, the answer is
-        `rate_limited`. The call writes no entry, and printing twice gives two copies.
+        The agent sends an ESC/POS raster and a cut to the lane's printer, or else the store's, and answers when that
+        has taken them, within a minute. The body may have up to 2 MiB. With eight jobs waiting, the answer
+        is `rate_limited`. The call writes no entry, and printing twice gives two copies.
       security: [{counter: []}]
       requestBody:
         required: true
@@ -83,27 +83,27 @@ paths:
     get:
       operationId: getPrinter
       tags: [Counter]
-      summary: The address of the host's printer
-      description: It is the one that a manager has set, or else `printer` of the configuration.
+      summary: The addresses of the host's printers
+      description: The store's is the one that a manager has set, or else `printer` of the configuration.
       security: [{counter: []}]
       responses:
         '200':
-          description: The printer that the host uses.
+          description: The printers that the host uses.
           headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
           content:
             application/json:
-              schema:
-                type: object
-                required: [address]
-                properties: {address: {type: string, description: 'Empty: it has none.'}}
-              examples: {example: {summary: On the network, value: {address: '192.168.1.20:9100'}}}
+              schema: {$ref: '#/components/schemas/Printers'}
+              examples:
+                example:
+                  summary: On the network
+                  value: {address: '192.168.1.20:9100', lane_address: '', bar_address: '192.168.1.21:9100'}
         '401': {$ref: '#/components/responses/NoEmployee'}
         '429': {$ref: '#/components/responses/RateLimited'}
     put:
       operationId: setPrinter
       tags: [Counter]
-      summary: Set the address of the host's printer
-      description: It needs the right `manage`. While the printer has a job, the answer is `rate_limited`.
+      summary: Set the address of one of the host's printers
+      description: It needs the right `manage`. Slips that wait go to the new address.
       security: [{counter: []}]
       requestBody:
         required: true
@@ -117,21 +117,26 @@ paths:
                   type: string
                   maxLength: 64
                   description: >-
-                    An IP address with a port from 9100 to 9109. Empty: `printer` of the configuration counts again.
+                    An IP address with a port from 9100 to 9109. Empty: the bar uses each lane's printer, a lane the
+                    store's, and the store `printer` of the configuration.
+                for:
+                  type: string
+                  enum: [store, lane, bar]
+                  description: Without it, the store's printer is set. The lane is the caller's.
                 approval: {$ref: '#/components/schemas/Approval'}
               additionalProperties: false
             examples: {example: {summary: On the network, value: {address: '192.168.1.20:9100'}}}
       responses:
         '200':
-          description: The printer that the host uses.
+          description: The printers that the host uses.
           headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
           content:
             application/json:
-              schema:
-                type: object
-                required: [address]
-                properties: {address: {type: string, description: 'Empty: it has none.'}}
-              examples: {example: {summary: On the network, value: {address: '192.168.1.20:9100'}}}
+              schema: {$ref: '#/components/schemas/Printers'}
+              examples:
+                example:
+                  summary: On the network
+                  value: {address: '192.168.1.20:9100', lane_address: '', bar_address: '192.168.1.21:9100'}
         '400': {$ref: '#/components/responses/BadBody'}
         '401': {$ref: '#/components/responses/NoEmployee'}
         '403': {$ref: '#/components/responses/NoRight'}
@@ -139,8 +144,136 @@ paths:
         '429': {$ref: '#/components/responses/RateLimited'}
         '503': {$ref: '#/components/responses/DiskFull'}
 
+  /v1/slips/{name}:
+    put:
+      operationId: saveSlip
+      tags: [Counter]
+      summary: Have the host keep a slip until it is printed
+      description: >-
+        The answer does not wait for the printer. The host tries every three seconds, also after a restart, and
+        `GET /v1/session` lists the slips whose printer has failed. A name that the host knows changes nothing, so the
+        call can be repeated. The host keeps the names and `data` of up to 3,000 slips for seven days.
+        It keeps them after `no_printer` and `printer_unavailable` too. The body may have up to 2 MiB.
+      security: [{counter: []}]
+      parameters:
+        - {name: name, in: path, required: true, schema: {$ref: '#/components/schemas/OrderNo'}, example: C7K2M9QX}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [title]
+              properties:
+                title: {type: string, minLength: 1, maxLength: 100, description: What the cashier sees while it waits.}
+                bar: {type: boolean, description: "It goes to the bar's printer, if there is one."}
+                width: {type: integer, enum: [384, 576], description: Required with `image`.}
+                image:
+                  type: string
+                  minLength: 1
+                  maxLength: 1536000
+                  description: As for `POST /v1/print`. Required without `data`.
+                data: {type: object, description: "The page's own, with the limits of a draft's data."}
+                approval: {$ref: '#/components/schemas/Approval'}
+              additionalProperties: false
+            examples:
+              example:
+                summary: One black row
+                value:
+                  title: Bar slip 016
+                  bar: true
+                  width: 384
+                  image: ////////////////////////////////////////////////////////////////
+                  data: {note: no peanuts}
+      responses:
+        '200':
+          description: The slip is on disk.
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Slip'}
+              examples: {example: {summary: A bar's slip, value: {waiting: true, data: {note: no peanuts}}}}
+        '400': {$ref: '#/components/responses/BadBody'}
+        '401': {$ref: '#/components/responses/NoEmployee'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422':
+          description: No printer is set.
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ErrorNoPrinter'}
+              examples: {no_printer: {$ref: '#/components/examples/no_printer'}}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '503':
+          description: 200 slips or 32 MiB wait already, or the disk is full.
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - {$ref: '#/components/schemas/ErrorPrinterUnavailable'}
+                  - {$ref: '#/components/schemas/ErrorDiskLow'}
+              examples:
+                printer_unavailable: {$ref: '#/components/examples/printer_unavailable'}
+                disk_low: {$ref: '#/components/examples/disk_low'}
+    get:
+      operationId: getSlip
+      tags: [Counter]
+      summary: Read a slip's data, to print it again
+      description: It needs a right to serve customers. An unknown name is no error, because most sales have no slip.
+      security: [{counter: []}]
+      parameters:
+        - {name: name, in: path, required: true, schema: {$ref: '#/components/schemas/OrderNo'}, example: C7K2M9QX}
+      responses:
+        '200':
+          description: What the host has of the slip.
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Slip'}
+              examples: {example: {summary: A bar's slip, value: {waiting: false, data: {note: no peanuts}}}}
+        '401': {$ref: '#/components/responses/NoEmployee'}
+        '403': {$ref: '#/components/responses/NoRight'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+    delete:
+      operationId: discardSlip
+      tags: [Counter]
+      summary: Stop a slip from waiting
+      description: It needs a right to serve customers. The slip's data stays.
+      security: [{counter: []}]
+      parameters:
+        - {name: name, in: path, required: true, schema: {$ref: '#/components/schemas/OrderNo'}, example: C7K2M9QX}
+      responses:
+        '200':
+          description: The slip does not wait.
+          headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Slip'}
+              examples: {example: {summary: A bar's slip, value: {waiting: false, data: {note: no peanuts}}}}
+        '401': {$ref: '#/components/responses/NoEmployee'}
+        '403': {$ref: '#/components/responses/NoRight'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '503': {$ref: '#/components/responses/DiskFull'}
+
 components:
   schemas:
+    Printers:
+      type: object
+      description: An address is empty if that place has no printer of its own.
+      required: [address, lane_address, bar_address]
+      properties:
+        address: {type: string, description: The store's.}
+        lane_address: {type: string, description: That of the caller's lane.}
+        bar_address: {type: string}
+
+    Slip:
+      type: object
+      required: [waiting]
+      properties:
+        waiting: {type: boolean, description: No printer has taken it yet.}
+        data: {type: object}
+
     ErrorNoPrinter:
       type: object
       description: The host has no printer. A manager can set one under Settings.

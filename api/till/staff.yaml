@@ -190,5 +190,16 @@ components:
         closed_day:
           $ref: '#/components/schemas/Day'
           description: Today, if it was closed early. Entries then belong to the next day.
+        has_bar_printer: {type: boolean, description: 'Whether the bar has its own printer, if somebody is signed in.'}
+        waiting_slips:
+          type: array
+          description: The store's slips whose printer has failed, oldest first, if somebody is signed in.
+          items:
+            type: object
+            required: [name, title, printer]
+            properties:
+              name: {type: string}
+              title: {type: string}
+              printer: {type: string, description: 'Its address. Empty: none is set.'}
         employee: {oneOf: [{$ref: '#/components/schemas/Employee'}, {type: 'null'}], description: Who is signed in.}
         staff: {type: array, items: {$ref: '#/components/schemas/Employee'}}

@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "common/io/background.h"
-#include "common/io/file.h"
 #include "common/io/log.h"
 #include "store-agent/io/clock.h"
 
@@ -19,7 +18,6 @@
 #define STALL_MS 5000 /* a printer that takes no byte for so long has no paper */
 #define JOB_MS 60000
 #define LOOK_MS 20
-#define CHOICE_FILE "printer.address"
 #define FIRST_PORT 9100
 #define LAST_PORT 9109
 
@@ -55,6 +53,16 @@ int printer_parse_address(const char *text, struct printer_address *ret)
 	snprintf(at.name, sizeof(at.name), "%s", text);
 	*ret = at;
 	return 0;
+}
+
+int printer_parse_choice(const char *text, struct printer_address *ret)
+{
+	struct endpoint e;
+
+	if (text[0] == '/' || endpoint_parse(text, &e) < 0 || e.port < FIRST_PORT ||
+	    e.port > LAST_PORT)
+		return ERR_INVALID;
+	return printer_parse_address(text, ret);
 }
 
 /* ---- in the thread; functions return 0 or an errno ---- */
@@ -177,10 +185,11 @@ static void on_sent(void *ctx)
 	struct log_value v;
 
 	p->thread = NULL;
+	if (job->error != 0 && job->error != p->error) /* a waiting slip is tried again and again */
+		log_event(LOG_LEVEL_WARNING, "printer_failed", "printer=%s why=%s", p->at.name,
+			  log_quote(&v, strerror(job->error)));
 	p->error = job->error;
 	if (job->error != 0) {
-		log_event(LOG_LEVEL_WARNING, "printer_failed", "why=%s",
-			  log_quote(&v, strerror(job->error)));
 		p->is_in_step = false;
 		fail_waiting(p, job->error);
 		return;
@@ -188,7 +197,7 @@ static void on_sent(void *ctx)
 	p->is_in_step |= job->len > 0;
 	end_first(p, &job->client, 0);
 	free(job);
-	if (p->n_jobs > 0)
+	if (p->n_jobs > 0 && p->thread == NULL) /* the client may have submitted one */
 		start_first(p);
 }
 
@@ -208,47 +217,7 @@ static void start_first(struct printer *p)
 
 void printer_init(struct printer *p, struct ev_loop *loop, const struct printer_address *at)
 {
-	*p = (struct printer){ .loop = loop, .at = *at, .configured = *at };
-}
-
-static int parse_choice(const struct printer *p, const char *text, struct printer_address *ret)
-{
-	struct endpoint e;
-
-	if (text[0] == '\0') {
-		*ret = p->configured;
-		return 0;
-	}
-	if (text[0] == '/' || endpoint_parse(text, &e) < 0 || e.port < FIRST_PORT ||
-	    e.port > LAST_PORT)
-		return ERR_INVALID;
-	return printer_parse_address(text, ret);
-}
-
-void printer_load_choice(struct printer *p, const char *data_dir)
-{
-	char text[sizeof(p->at.name)] = "";
-	size_t len;
-	int r = file_read(data_dir, CHOICE_FILE, text, sizeof(text) - 1, &len);
-
-	if (r != ERR_NOT_FOUND && (r < 0 || parse_choice(p, text, &p->at) < 0))
-		log_event(LOG_LEVEL_WARNING, "printer_choice_unreadable", "file=%s", CHOICE_FILE);
-}
-
-int printer_choose(struct printer *p, const char *data_dir, const char *text)
-{
-	struct printer_address at;
-
-	if (parse_choice(p, text, &at) < 0)
-		return ERR_INVALID;
-	if (p->n_jobs > 0)
-		return ERR_STATE;
-	if (file_write(data_dir, CHOICE_FILE, text, strlen(text), 0600) < 0)
-		return ERR_IO;
-	p->at = at;
-	p->is_in_step = false;
-	p->error = 0;
-	return 0;
+	*p = (struct printer){ .loop = loop, .at = *at };
 }
 
 void printer_finish(struct printer *p)

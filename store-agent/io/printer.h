@@ -1,8 +1,8 @@
-/* Sends receipts to the host's printer, one after another, in a thread.
+/* Sends receipts to one of the host's printers, one after another, in a thread.
  *
  * Invariants
  *   PT2  At most PRINTER_JOBS_MAX jobs are in memory, each for at most a minute. A job that fails takes the
- *        waiting ones with it, so nothing is printed long after its customer has left.
+ *        waiting ones with it, so no receipt is printed long after its customer has left.
  *   PT3  After a failure or a start, the printer may still wait for the rest of an image. So the next job
  *        begins with a filler. Otherwise the printer would take a part of that job's image for commands.
  *   PT5  A manager can only choose a printer's port on the network. With a path, or with another port, the counter
@@ -29,7 +29,7 @@ struct printer_address {
 /* Who waits for a job. The printer only calls `done`: from the loop, with 0 or an errno. */
 struct printer_client {
 	void (*done)(const struct printer_client *client, int error);
-	void *store, *http;
+	void *store, *http, *ctx;
 	uint32_t lane;
 	uint64_t drawer_seq, drawer_count;
 };
@@ -37,7 +37,6 @@ struct printer_client {
 struct printer { /* zeroed: there is none */
 	struct ev_loop *loop;
 	struct printer_address at;
-	struct printer_address configured; /* counts while no manager has chosen one */
 	struct printer_job *jobs[PRINTER_JOBS_MAX]; /* owned; the thread has the first */
 	size_t n_jobs;
 	struct background *thread;
@@ -48,14 +47,10 @@ struct printer { /* zeroed: there is none */
 /* Read "ADDRESS:PORT", whose address is numeric, or an absolute path. ERR_INVALID. */
 int MUST_CHECK printer_parse_address(const char *text, struct printer_address *ret);
 
+/* The same for a manager's choice, which is a numeric address with a port from 9100 to 9109 (PT5). */
+int MUST_CHECK printer_parse_choice(const char *text, struct printer_address *ret);
+
 void printer_init(struct printer *p, struct ev_loop *loop, const struct printer_address *at);
-
-/* Use the address that printer_choose() has saved in this folder, if there is one. */
-void printer_load_choice(struct printer *p, const char *data_dir);
-
-/* Use a manager's choice from now on, and save it: a numeric address with a port from 9100 to 9109 (PT5), or "" for the
- * configuration's printer. ERR_INVALID; ERR_STATE: a job is under way; ERR_IO. */
-int MUST_CHECK printer_choose(struct printer *p, const char *data_dir, const char *text);
 
 /* Forget all jobs, without calling their clients. */
 void printer_finish(struct printer *p);

@@ -9,6 +9,7 @@
 #include "store-agent/io/api/day_close.h"
 #include "store-agent/io/api/lanes.h"
 #include "store-agent/io/api/payment_sender.h"
+#include "store-agent/io/api/printers.h"
 #include "store-agent/io/api/queue_sender.h"
 #include "store-agent/io/api/quotes.h"
 #include "store-agent/io/api/requests.h"
@@ -17,7 +18,6 @@
 #include "store-agent/io/json_writer.h"
 #include "store-agent/io/listeners.h"
 #include "store-agent/io/members/members.h"
-#include "store-agent/io/printer.h"
 #include "common/io/pin.h"
 
 #define STOCK_MAX_WAITING 32
@@ -42,7 +42,7 @@ struct api {
 	struct verify verify;
 	struct stock_readers stock;
 	struct pin_worker *pins; /* owned */
-	struct printer printer;
+	struct printers printers;
 	struct monitor monitor;
 	struct json_writer text; /* scratch: the answer under construction */
 	struct json_writer today; /* scratch: members that are added when it is sent */

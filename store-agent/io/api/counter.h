@@ -72,6 +72,13 @@ void counter_client_address(const struct call *call, char ret[HTTP_ADDRESS_BYTES
 /* The facts of the refusal `approval_required`; a new reference. */
 json_t *counter_right_facts(unsigned right);
 
+/* Read "data", which only the page interprets, as text for free(). It must satisfy CT5. NULL: the
+ * body has an error. */
+char *counter_read_data(struct body_scope *top);
+
+/* The session's members that are about printing; a new reference. */
+json_t *counter_printing_json(struct store *s);
+
 /* ---- the staff log ---- */
 
 /* What a call has done, for the staff log. Only `kind` is required. */

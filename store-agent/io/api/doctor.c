@@ -14,6 +14,7 @@
 #include "common/io/doctor/examination.h"
 #include "common/io/http/api_error.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
@@ -307,14 +308,40 @@ static void check_tills_with_ca(const struct store *s, json_t *f)
 			   "tills", unused);
 }
 
-/* How the printer's last job ended. */
-static void check_printer(const struct store *s, json_t *f)
+struct printer_list {
+	struct store *store;
+	size_t n;
+	struct printer *list[PRINTERS_MAX];
+};
+
+static void add_printer(void *ctx, int32_t place)
 {
-	const struct printer *p = &s->api->printer;
+	struct printer_list *l = ctx;
+	struct printer *p = printers_find(l->store, place);
+
+	for (size_t i = 0; i < l->n; i++) {
+		if (l->list[i] == p)
+			return;
+	}
+	if (p != NULL)
+		l->list[l->n++] = p;
+}
+
+/* The printers of all places, each once. */
+static struct printer_list list_printers(struct store *s)
+{
+	struct printer_list l = { .store = s };
+
+	add_printer(&l, PLACE_STORE);
+	journal_each_printer(s->journal, add_printer, &l);
+	return l;
+}
+
+/* How the printer's last job ended. */
+static void check_printer(const struct store *s, const struct printer *p, json_t *f)
+{
 	const char *code = "printer_off";
 
-	if (p->at.name[0] == '\0')
-		return;
 	if (!s->api->counter.is_on)
 		code = "printer_unused";
 	else if (p->error == 0)
@@ -346,6 +373,7 @@ static void check_rules(const struct store *s, json_t *f)
 static void check(struct examination *e)
 {
 	struct store *s = e->daemon;
+	const struct printer_list printers = list_printers(s);
 	json_t *f = e->findings;
 
 	turn_end(s); /* so that "stored" is up to date */
@@ -362,27 +390,38 @@ static void check(struct examination *e)
 	check_lan(s, &s->api->listeners.lan, f);
 	check_lan(s, &s->api->listeners.counter, f);
 	check_tills_with_ca(s, f);
-	check_printer(s, f);
+	for (size_t i = 0; i < printers.n; i++)
+		check_printer(s, printers.list[i], f);
 	answer_headers(s, e->http);
 	examination_end(e, "store", s->identity.agent.store);
 }
 
+/* `ctx` counts the calls that are still to come. */
 static void on_printer_tried(const struct printer_client *client, int error)
 {
 	struct store *s = client->store;
+	size_t *n_left = client->ctx;
 
 	(void)error;
+	if (--*n_left > 0)
+		return;
+	free(n_left);
 	examination_begin(s->loop, s->data_dir, client->http, check, s);
 }
 
-/* A printer that is idle is tried first. A busy one could keep the doctor waiting. */
+/* Printers that are idle are tried first. A busy one could keep the doctor waiting. */
 void handle_doctor(struct call *call)
 {
-	struct printer *p = &call->store->api->printer;
-	const struct printer_client client = { .done = on_printer_tried,
-					       .store = call->store,
-					       .http = call->http };
+	const struct printer_list l = list_printers(call->store);
+	size_t *n_left = xmalloc(sizeof(*n_left));
+	const struct printer_client client = {
+		.done = on_printer_tried, .store = call->store, .http = call->http, .ctx = n_left
+	};
 
-	if (p->at.name[0] == '\0' || p->n_jobs > 0 || printer_submit(p, NULL, &client) < 0)
-		on_printer_tried(&client, 0);
+	*n_left = l.n + 1;
+	for (size_t i = 0; i < l.n; i++) {
+		if (l.list[i]->n_jobs > 0 || printer_submit(l.list[i], NULL, &client) < 0)
+			--*n_left;
+	}
+	on_printer_tried(&client, 0);
 }

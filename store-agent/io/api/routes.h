@@ -279,6 +279,9 @@ enum who {
 	X("POST", "/v1/print", WHO_EMPLOYEE, handle_print)                     \
 	X("GET", "/v1/printer", WHO_EMPLOYEE, handle_printer)                  \
 	X("PUT", "/v1/printer", WHO_EMPLOYEE, handle_printer_set)              \
+	X("PUT", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip_save)               \
+	X("GET", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip)                    \
+	X("DELETE", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip_discard)         \
 	X("GET", "/v1/journal", WHO_ADMIN, handle_journal)                     \
 	X("POST", "/v1/journal/verify", WHO_ADMIN, handle_journal_verify)
 

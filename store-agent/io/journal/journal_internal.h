@@ -45,6 +45,7 @@
 	"(WITH RECURSIVE kin(id) AS (VALUES (?1) UNION SELECT account FROM kin JOIN account_cards " \
 	"ON merged_into = id) SELECT id FROM kin)"
 
+#define JOURNAL_SLIP_COLUMNS "name, at_ms, lane, is_for_bar, title"
 #define JOURNAL_SHIFT_COLUMNS \
 	"seq, lane, is_open, opening_float, cash_in, cash_out, sales, top_ups, refunds"
 
@@ -482,6 +483,22 @@
 	X(DRAFT_PUT, "INSERT OR REPLACE INTO draft (order_no, rev, verb, lane, staff, is_sent, "   \
 		     "is_held, saved_ms, data) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)")       \
 	X(DRAFT_DROP, "DELETE FROM draft WHERE order_no = ?1")                                     \
+	X(PRINTER_GET, "SELECT address FROM printer "                                              \
+		       "WHERE place = ?1 AND (place <= 0 OR place IN (SELECT lane FROM lane))")    \
+	X(PRINTER_ALL, "SELECT place FROM printer WHERE place <> 0 ORDER BY place")                \
+	X(PRINTER_PUT, "INSERT OR REPLACE INTO printer (place, address) VALUES (?1, ?2)")          \
+	X(SLIP_GET,                                                                                \
+	  "SELECT " JOURNAL_SLIP_COLUMNS ", data, row_bytes, image FROM slip WHERE name = ?1")     \
+	X(SLIP_WAITING, "SELECT " JOURNAL_SLIP_COLUMNS " FROM slip INDEXED BY slip_waiting "       \
+			"WHERE image IS NOT NULL ORDER BY rowid")                                  \
+	X(SLIP_ROOM, "SELECT count(*) < ?1 AND total(length(image)) < ?2 FROM slip "               \
+		     "WHERE image IS NOT NULL")                                                    \
+	X(SLIP_PUT, "INSERT INTO slip (" JOURNAL_SLIP_COLUMNS ", data, row_bytes, image) "         \
+		    "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)")                                     \
+	X(SLIP_END, "UPDATE slip SET image = NULL WHERE name = ?1")                                \
+	X(SLIP_FORGET, "DELETE FROM slip WHERE image IS NULL AND at_ms < max(?1, ifnull(("         \
+		       "SELECT at_ms FROM slip WHERE image IS NULL "                               \
+		       "ORDER BY at_ms DESC LIMIT 1 OFFSET ?2), 0))")                              \
 	X(PAYMENT_GET, "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE ref = ?1")           \
 	X(PAYMENT_OF_ORDER,                                                                        \
 	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE order_no = ?1 ORDER BY rowid")    \

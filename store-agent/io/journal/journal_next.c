@@ -30,6 +30,8 @@ static const struct table {
 	{ "payment", UNREAD(DRAFTS), JOURNAL_PAYMENT_FIELDS ", iif(state = 1, 0, state) AS state",
 	  "WHERE state <= 2" },
 	{ "ambiguous_txn", UNREAD(OTHER), "*", "" },
+	{ "printer", UNREAD(OTHER), "*", "" },
+	{ "slip", UNREAD(OTHER), "*", "" },
 	{ "staff_event", UNREAD(OTHER), "*", "" },
 	{ "refused_sale", UNREAD(OTHER), "*", "" },
 	{ "code_use", UNREAD(OTHER), "*", "" },

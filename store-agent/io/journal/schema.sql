@@ -454,6 +454,26 @@ CREATE TABLE draft (
   data TEXT NOT NULL
 ) STRICT;
 
+-- printer: the address that a manager has set for a lane, the store (0) or the bar (-1).
+CREATE TABLE printer (
+  place INTEGER PRIMARY KEY,
+  address TEXT NOT NULL
+) STRICT;
+
+-- slip: as in struct journal_slip. It waits while it has an image. The row stays for some days after that.
+CREATE TABLE slip (
+  name TEXT NOT NULL UNIQUE,
+  at_ms INTEGER NOT NULL,
+  lane INTEGER NOT NULL,
+  is_for_bar INTEGER NOT NULL,
+  title TEXT NOT NULL,
+  data TEXT,
+  row_bytes INTEGER NOT NULL,
+  image BLOB
+) STRICT;
+CREATE INDEX slip_waiting ON slip (is_for_bar) WHERE image IS NOT NULL;
+CREATE INDEX slip_done ON slip (at_ms) WHERE image IS NULL;
+
 -- payment: as in struct store_payment (core/payment.h). States 0 to 2 are pending, paid and voided.
 CREATE TABLE payment (
   ref TEXT NOT NULL UNIQUE,

@@ -1,4 +1,5 @@
 """POST /v1/print sends an image as ESC/POS, opens the drawer for cash, a count or a manager, and hinders no sale.
+A slip waits on the host until its printer has taken it.
 
 The printer is a TCP server, a file or a terminal, and the tests read what it gets."""
 
@@ -13,6 +14,7 @@ import pytest
 
 from counter_case import MANAGER, MANAGER_PIN, CounterCase, CounterChain, Device
 from doctor_case import Examining
+from harness import wait_until
 from receipt_printer import Printer, read_job
 
 ROW = {"width": 384, "image": base64.b64encode(b"\xff" * 48).decode()}
@@ -162,6 +164,76 @@ class Printing(PrintCase):
 
             self.assertEqual(done.returncode, 2)
             self.assertIn("such as 192.168.1.20:9100, or a device file", done.stderr)
+
+    def own_printer(self, place, device=None):
+        printer, device = Printer(is_usual=True), device or self.manager
+        self.addCleanup(printer.close)
+        device.expect(200, "PUT printer", {"for": place, "address": printer.address, **self.approval})
+        self.addCleanup(device.ask, "PUT printer", {"for": place, "address": "", **self.approval})
+        return printer
+
+    def slip(self, rows, **more):
+        """Has the host keep a slip of so many rows, and returns its call."""
+        call = f"slips/{self.number('B')}"
+        self.manager.expect(200, f"PUT {call}", {**image_of([b"\xff" * 48] * rows), "title": f"slip {rows}", **more})
+        return call
+
+    def waiting(self):
+        return [slip["title"] for slip in self.manager.expect(200, "GET session")["waiting_slips"]]
+
+    def test_each_lane_with_its_drawer_and_the_bar_have_their_own_printers(self):
+        _, other = self.employee("sell")
+        at_lane, at_bar = self.own_printer("lane", other), self.own_printer("bar")
+
+        other.expect(200, "POST print", {"drawer_to_count": True})
+        self.slip(2, bar=True)
+        self.slip(3)
+
+        self.assertEqual([job[1:3] for job in (at_lane.next_job(), at_bar.next_job(), self.printer.next_job())],
+                         [(1, []), (0, [b"\xff" * 48] * 2), (0, [b"\xff" * 48] * 3)])
+        at_bar.switch_off()
+        self.addCleanup(at_bar.switch_on)
+        self.assertEqual(self.manager.expect(200, "GET printer"),
+                         {"address": self.printer.address, "lane_address": "", "bar_address": at_bar.address})
+        self.assertIn("printer_off", self.findings())
+
+    def test_slips_wait_for_their_printer_across_a_crash_and_print_once_in_order(self):
+        at_bar = self.own_printer("bar")
+        at_bar.switch_off()
+        first, discarded, _ = (self.slip(rows, bar=True, data={"note": "花生过敏"}) for rows in (1, 2, 3))
+        self.manager.expect(200, f"DELETE {discarded}")
+
+        self.chain.kill(self.host)
+        self.chain.start(self.host)
+        self.manager.sign_in(MANAGER, MANAGER_PIN)
+        wait_until(lambda: self.waiting() == ["slip 1", "slip 3"], what="the slips in the session")
+        self.assertEqual(self.printed(ROW).rows, [b"\xff" * 48])  # the lane's printer is not held up
+        at_bar.switch_on()
+        printed = [len(at_bar.next_job().rows) for _ in range(2)]
+        repeated = self.manager.expect(200, f"PUT {first}", {**ROW, "title": "again", "bar": True})
+        self.slip(4, bar=True)
+
+        self.assertEqual((printed, len(at_bar.next_job().rows), self.waiting()), ([1, 3], 4, []))
+        self.assertEqual(repeated, {"waiting": False, "data": {"note": "花生过敏"}})
+
+    def test_a_waiting_slip_follows_a_corrected_address(self):
+        self.manager.expect(200, "PUT printer", {"for": "bar", "address": "127.0.0.1:9109"})
+        self.slip(5, bar=True)
+        wait_until(self.waiting, what="a failed slip")
+
+        self.assertEqual(len(self.own_printer("bar").next_job().rows), 5)
+
+    @pytest.mark.extended
+    def test_a_slip_beyond_the_limit_is_refused_but_keeps_its_data(self):
+        self.manager.expect(200, "PUT printer", {"for": "bar", "address": "127.0.0.1:9109"})
+        self.addCleanup(self.manager.expect, 200, "PUT printer", {"for": "bar", "address": ""})
+        for _ in range(200):
+            self.addCleanup(self.manager.expect, 200, f"DELETE {self.slip(1, bar=True)}")
+
+        self.manager.expect("printer_unavailable", "PUT slips/FULL", {**ROW, "title": "x", "data": {"note": "a"}})
+
+        self.assertEqual(self.manager.expect(200, "GET slips/FULL"), {"waiting": False, "data": {"note": "a"}})
+        self.manager.expect("bad_value", "PUT slips/CARD", {"title": "x", "data": {"card_no": "1"}})
 
 
 @pytest.mark.slow

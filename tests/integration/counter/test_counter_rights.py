@@ -97,6 +97,9 @@ TABLE = [
     ("POST print", "manage", {"drawer": True}),
     ("GET printer", SIGN_IN, None),
     ("PUT printer", "manage", {"address": ""}),
+    ("PUT slips/{}", SIGN_IN, {}, "SLIP"),
+    ("GET slips/{}", SERVING, None, "SLIP"),
+    ("DELETE slips/{}", SERVING, None, "SLIP"),
     ("GET journal", ADMIN, None),
     ("POST journal/verify", ADMIN, {}),
 ]

@@ -186,8 +186,7 @@ static bool has_private_field(json_t *value)
 	return false;
 }
 
-/* Read "data" as text, for free(). NULL: the body has an error. */
-static char *read_data(struct body_scope *top)
+char *counter_read_data(struct body_scope *top)
 {
 	json_t *data = body_raw(top, "data", BODY_REQUIRED);
 	char *text = json_is_object(data) ? json_dumps(data, JSON_COMPACT) : NULL;
@@ -271,7 +270,7 @@ void handle_draft_save(struct call *call)
 	d.verb = call_order_verb(&b.top);
 	d.is_sent = body_bool(&b.top, "sent", BODY_OPTIONAL, false);
 	d.is_held = body_bool(&b.top, "held", BODY_OPTIONAL, false);
-	d.data = data = read_data(&b.top);
+	d.data = data = counter_read_data(&b.top);
 	if (!call_body_failed(call, &b))
 		save(call, &d);
 	free(data);

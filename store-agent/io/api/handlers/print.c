@@ -1,5 +1,5 @@
-/* POST /v1/print: sends a counter's receipt to the host's printer, and opens the cash drawer. GET and PUT
- * /v1/printer show and set that printer's address. routes.c calls these.
+/* POST /v1/print: sends a counter's receipt to its lane's printer, and opens the cash drawer. GET and PUT
+ * /v1/printer show and set the printers' addresses. /v1/slips keeps slips until they are printed. routes.c calls these.
  *
  * Invariants
  *   PT4  The drawer opens once for a new entry of the caller's lane that has moved cash, or is of its
@@ -143,17 +143,22 @@ static void submit(struct call *call, struct escpos_receipt *receipt, bool is_dr
 		   uint64_t drawer_seq, uint64_t drawer_count)
 {
 	struct store *s = call->store;
-	const struct printer_client client = { on_printed,     s,          call->http,
-					       call->who.lane, drawer_seq, drawer_count };
+	const struct printer_client client = { .done = on_printed,
+					       .store = s,
+					       .http = call->http,
+					       .lane = call->who.lane,
+					       .drawer_seq = drawer_seq,
+					       .drawer_count = drawer_count };
+	struct printer *p = printers_find(s, (int32_t)call->who.lane);
 	const struct counter_act act = { .kind = drawer_count > 0 ? "drawer_counted" :
 								    "drawer_opened" };
 
 	receipt->opens_drawer = is_drawer_asked || drawer_seq > 0;
-	if (is_drawer_asked && s->api->printer.at.name[0] != '\0') /* before the drawer can open */
+	if (is_drawer_asked && p != NULL) /* before the drawer can open */
 		counter_commit_act(call, &act);
-	if (s->api->printer.at.name[0] == '\0')
+	if (p == NULL)
 		answer_error(s, call->http, CODE_NO_PRINTER, NULL, NULL);
-	else if (printer_submit(&s->api->printer, receipt, &client) < 0)
+	else if (printer_submit(p, receipt, &client) < 0)
 		answer_error(s, call->http, CODE_RATE_LIMITED, NULL, NULL);
 	else if (is_drawer_asked)
 		log_event(LOG_LEVEL_NOTICE, "drawer_opened", "lane=%u staff=%s approver=%s for=%s",
@@ -186,50 +191,185 @@ void handle_print(struct call *call)
 	body_finish(&b);
 }
 
+/* ---- addresses ---- */
+
+static const char *const place_words[] = { "store", "lane", "bar", NULL };
+
+static int32_t place_of_word(const struct call *call, int word)
+{
+	const int32_t places[] = { PLACE_STORE, (int32_t)call->who.lane, PLACE_BAR };
+
+	return places[word];
+}
+
 void handle_printer(struct call *call)
 {
+	static const char *const keys[] = { "address", "lane_address", "bar_address" };
 	struct store *s = call->store;
+	struct printer_address at;
 
 	writer_clear(&s->api->text);
-	writer_raw(&s->api->text, "{\"address\":");
-	writer_string(&s->api->text, s->api->printer.at.name);
+	writer_raw(&s->api->text, "{");
+	for (int i = 0; place_words[i] != NULL; i++) {
+		(void)printers_address(s, place_of_word(call, i), &at);
+		writer_key_string(&s->api->text, keys[i], at.name);
+	}
 	writer_raw(&s->api->text, "}");
 	answer_text(s, call->http, 200, &s->api->text);
 }
 
-static void set_printer(struct call *call, struct json_body *b, const char *address)
+static void set_printer(struct call *call, int word, const char *address)
 {
 	struct store *s = call->store;
-	int r = printer_choose(&s->api->printer, s->data_dir, address);
+	const struct counter_act act = { .kind = "printer_set", .detail = address };
+	int r;
 
-	if (r == ERR_INVALID) {
-		body_refuse(
-			&b->top, "address", CODE_BAD_VALUE,
-			"须为打印机的 IP 地址和 9100 至 9109 的端口，例如 192.168.1.20:9100",
-			"must be the printer's IP address and a port from 9100 to 9109, such as 192.168.1.20:9100");
-		(void)call_body_failed(call, b);
-	} else if (r < 0) {
-		answer_error(s, call->http, r == ERR_STATE ? CODE_RATE_LIMITED : CODE_DISK_LOW,
-			     NULL, NULL);
-	} else {
-		log_event(LOG_LEVEL_NOTICE, "printer_set", "lane=%u staff=%s address=%s",
-			  (unsigned)call->who.lane, call->who.staff,
-			  address[0] != '\0' ? address : "-");
-		counter_commit_act(call, &(struct counter_act){ .kind = "printer_set",
-								.detail = address });
-		handle_printer(call);
-	}
+	turn_end(s);
+	r = journal_put_printer(s->journal, place_of_word(call, word), address);
+	if (!call_commit_write(call, r < 0 ? r : counter_write_act(call, &act)))
+		return;
+	log_event(LOG_LEVEL_NOTICE, "printer_set", "lane=%u staff=%s address=%s for=%s",
+		  (unsigned)call->who.lane, call->who.staff, address[0] != '\0' ? address : "-",
+		  place_words[word]);
+	printers_send_slips(s);
+	handle_printer(call);
 }
 
 void handle_printer_set(struct call *call)
 {
-	static const struct body_text bounds = { 0, 64, BODY_PRINTABLE };
+	static const struct body_text bounds = { 0, PRINTER_CHOICE_MAX, BODY_PRINTABLE };
+	struct printer_address at;
 	struct json_body b;
 	const char *address;
+	int word;
 
 	call_open_body(call, &b);
+	word = body_word(&b.top, "for", BODY_OPTIONAL, place_words);
 	address = body_text(&b.top, "address", BODY_REQUIRED, &bounds);
+	if (address != NULL && address[0] != '\0' && printer_parse_choice(address, &at) < 0)
+		body_refuse(
+			&b.top, "address", CODE_BAD_VALUE,
+			"须为打印机的 IP 地址和 9100 至 9109 的端口，例如 192.168.1.20:9100",
+			"must be the printer's IP address and a port from 9100 to 9109, such as 192.168.1.20:9100");
 	if (!call_body_failed(call, &b) && counter_check_right(call, STAFF_MANAGE))
-		set_printer(call, &b, address);
+		set_printer(call, word < 0 ? 0 : word, address);
 	body_finish(&b);
+}
+
+/* ---- slips ---- */
+
+struct stuck_slips {
+	struct store *store;
+	json_t *list;
+};
+
+/* Each slip waits for a moment. The cashier sees it only after its printer has failed. */
+static void add_if_stuck(void *ctx, const struct journal_slip *slip)
+{
+	struct stuck_slips *stuck = ctx;
+	const struct printer *p = printers_find_for(stuck->store, slip);
+
+	if (p == NULL || p->error != 0)
+		(void)json_array_append_new(stuck->list,
+					    json_pack("{s:s, s:s, s:s}", "name", slip->name,
+						      "title", slip->title, "printer",
+						      p != NULL ? p->at.name : ""));
+}
+
+json_t *counter_printing_json(struct store *s)
+{
+	struct stuck_slips stuck = { s, json_array() };
+	struct printer_address at;
+
+	journal_each_waiting_slip(s->journal, add_if_stuck, &stuck);
+	return json_pack("{s:b, s:o}", "has_bar_printer", printers_address(s, PLACE_BAR, &at),
+			 "waiting_slips", stuck.list);
+}
+
+static void put_slip(void *ctx, const struct journal_slip *slip)
+{
+	struct json_writer *w = ctx;
+
+	writer_key_bool(w, "waiting", slip->paper.rows > 0);
+	if (slip->data != NULL) {
+		writer_key(w, "data");
+		writer_raw(w, slip->data);
+	}
+}
+
+static void answer_slip(struct call *call)
+{
+	struct store *s = call->store;
+
+	writer_clear(&s->api->text);
+	writer_raw(&s->api->text, "{");
+	if (!journal_read_slip(s->journal, call->match.arg[0], put_slip, &s->api->text))
+		writer_key_bool(&s->api->text, "waiting", false);
+	writer_raw(&s->api->text, "}");
+	answer_text(s, call->http, 200, &s->api->text);
+}
+
+void handle_slip(struct call *call)
+{
+	if (counter_check_right(call, COUNTER_SERVING))
+		answer_slip(call);
+}
+
+/* The data is kept even if the image cannot wait, so that the page can print the slip later. */
+static void save_slip(struct call *call, struct journal_slip *slip)
+{
+	struct store *s = call->store;
+	bool has_printer = printers_find_for(s, slip) != NULL;
+	bool is_refused = slip->paper.rows > 0 &&
+			  !(has_printer && journal_has_room_for_slip(s->journal));
+
+	if (is_refused)
+		slip->paper.rows = 0;
+	turn_end(s);
+	if (!call_commit_write(call, journal_put_slip(s->journal, slip)))
+		return;
+	printers_send_slips(s);
+	if (is_refused)
+		answer_error(s, call->http,
+			     has_printer ? CODE_PRINTER_UNAVAILABLE : CODE_NO_PRINTER, NULL, NULL);
+	else
+		answer_slip(call);
+}
+
+void handle_slip_save(struct call *call)
+{
+	static const struct body_text title = { 1, 100, BODY_ANY };
+	struct journal_slip slip = { .name = call->match.arg[0],
+				     .at_ms = store_time_ms(call->store),
+				     .lane = call->who.lane };
+	struct json_body b;
+	uint8_t *image;
+	char *data;
+
+	call_open_body(call, &b);
+	call_check_order_no(&b.top, slip.name);
+	slip.title = body_text(&b.top, "title", BODY_REQUIRED, &title);
+	slip.is_for_bar = body_bool(&b.top, "bar", BODY_OPTIONAL, false);
+	slip.data = data = body_has(&b.top, "data") ? counter_read_data(&b.top) : NULL;
+	image = read_image(&b.top, data != NULL ? BODY_OPTIONAL : BODY_REQUIRED, &slip.paper);
+	if (!call_body_failed(call, &b)) {
+		if (journal_read_slip(call->store->journal, slip.name, NULL, NULL))
+			answer_slip(call);
+		else
+			save_slip(call, &slip);
+	}
+	free(image);
+	free(data);
+	body_finish(&b);
+}
+
+void handle_slip_discard(struct call *call)
+{
+	struct store *s = call->store;
+
+	if (!counter_check_right(call, COUNTER_SERVING))
+		return;
+	turn_end(s);
+	if (call_commit_write(call, journal_end_slip(s->journal, call->match.arg[0])))
+		answer_slip(call);
 }

@@ -77,6 +77,8 @@ static void answer_session(struct call *call, int status)
 			    staff);
 	(void)json_object_set_new(session, "is_hosted", json_boolean(http_is_public(call->http)));
 	(void)json_object_update_new(session, shift_json(s, e != NULL ? call->who.lane : 0));
+	if (e != NULL)
+		(void)json_object_update_new(session, counter_printing_json(s));
 	answer_headers(s, call->http);
 	api_reply(call->http, status, session);
 }
