@@ -1,10 +1,11 @@
-// Prints a refund or a cancel when its result appears, and prints any receipt again.
+// Prints a refund or a cancel when its result appears, and prints any receipt or bar's slip again.
 import { call } from '../api.js'
 import { warn } from '../parts/notice.js'
 import { creditOf } from '../parts/staff.js'
+import { asCancel, barSlipOf, cancelAtBar, reprintForBar } from '../print/bar.js'
 import { pickupNoOf } from '../print/pickup.js'
 import { printOrder, printing } from '../print/print.js'
-import { watch } from '../shared.js'
+import { shallowRef, watch } from '../shared.js'
 import { undoing } from './payout.js'
 import { opened, slot } from './refund.js'
 
@@ -30,6 +31,25 @@ watch(
   answer => answer && printResult(),
 )
 
+/* The bar's slip of the open receipt, if it has one. */
+export const barSlip = shallowRef(null)
+
+const openSaleNo = () => opened.receipt?.verb === 'sale' && opened.receipt.order_no
+
+watch(openSaleNo, async no => {
+  barSlip.value = null
+  const slip = no && (await barSlipOf(no).catch(warn))
+  if (no === openSaleNo()) barSlip.value = slip
+})
+
+watch(
+  () => opened.cancelled && barSlip.value,
+  slip => slip && cancelAtBar(openSaleNo(), slip),
+)
+
+export const reprintBarSlip = () =>
+  reprintForBar(opened.receipt.state === 'cancelled' ? asCancel(barSlip.value) : barSlip.value)
+
 /* The order's first answer, with the balance of that time. No look-up gives the answer to a cancel. */
 async function answerOf(receipt) {
   const { txn, at, amount, verb, cancels, cause, order_no: no, order_lane: lane, order_day: day, tenders } = receipt
@@ -47,7 +67,7 @@ export async function reprint() {
   try {
     const { operator, item_name, of } = receipt
     const answer = await answerOf(receipt)
-    const pickupNo = pickupNoOf(answer, receipt.lines ?? [], printing.pickup)
+    const pickupNo = barSlip.value?.pickupNo ?? pickupNoOf(answer, receipt.lines ?? [], printing.pickup)
     printOrder(
       { ...answer, operator, ...creditOf(receipt), item_name, of_txn: of },
       { isReprint: true, member, pickupNo },

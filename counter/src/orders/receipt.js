@@ -10,7 +10,7 @@ import { codesOf, count, html, money, pieces, t, word } from '../shared.js'
 import { canCancel, cancel, enterAmount, refund } from './actions.js'
 import { PayerRefunds } from './payer.js'
 import { Payout, figuresOf } from './payout.js'
-import { reprint } from './printing.js'
+import { barSlip, reprint, reprintBarSlip } from './printing.js'
 import {
   PIECE,
   canRefund,
@@ -113,6 +113,7 @@ function Head({ receipt }) {
       <small>${facts.filter(Boolean).join(' · ')}</small>
     </div>
     ${isPrintable(receipt) && html`<${Button} text=${t('补打', 'Reprint')} shortcut="F10" act=${reprint} />`}
+    ${barSlip.value && html`<${Button} text=${t('制作单', 'Bar slip')} act=${reprintBarSlip} />`}
     <button type="button" class="close" aria-label=${t('关闭小票', 'Close the receipt')} onClick=${close}>×</button>
   </header>`
 }

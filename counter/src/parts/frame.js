@@ -2,6 +2,7 @@
 import iconUrl from '../../icon.svg'
 import { clock, isHostDown, isHosted } from '../api.js'
 import { UnusedBanner } from '../payments/unused.js'
+import { SlipsBanner } from '../print/waiting.js'
 import { QueueBanner } from '../queued/list.js'
 import { employee, health, isOffline, session, signOut } from '../session.js'
 import { count, html, language, said, speak, t } from '../shared.js'
@@ -108,6 +109,7 @@ export function Banners() {
     ${isOffline() && html`<${OfflineBanner} />`}
     <${QueueBanner} />
     <${UnusedBanner} />
+    <${SlipsBanner} />
     ${session.value?.closed_day && html`<${ClosedBanner} />`}
   </div>`
 }

@@ -19,10 +19,12 @@ function lineRows({ sku, qty, unit, option, note }) {
   return [[name, qtyInWords(qty, unit), 'large'], ...(note ? [[`＊ ${note}`, '', 'indented']] : [])]
 }
 
-/* A sheet of its own, without prices. */
-export const barRows = ({ pickupNo, bar: { lines, note }, isReprint }, at) => [
-  { isCut: true },
+export const barTitle = ({ isCancel }) => (isCancel ? t('撤单', 'Cancelled') : t('制作单', 'Bar slip'))
+
+/* A sheet without prices. */
+export const barRows = ({ pickupNo, at, lines, note, isReprint, isCancel }) => [
   { centred: `${t('制作单', 'Bar slip')}  ${at ? clock(at) : ''}` },
+  ...(isCancel ? [{ centred: t('＊ 已撤单，请勿制作 ＊', 'CANCELLED: do not make'), style: 'large' }] : []),
   ...(isReprint ? [{ centred: t('＊ 补打 ＊', '* REPRINT *'), style: 'large' }] : []),
   ...pickupRows(pickupNo),
   ...lines.flatMap(lineRows),

@@ -1,6 +1,6 @@
 // Prints receipts and slips as this device is set to: by its browser, by the host's printer, or not at all.
 // Printing follows the order, so nothing here throws or has to be awaited. A failure only shows a notice.
-import { call, mistake } from '../api.js'
+import { call, mistake, randomId } from '../api.js'
 import { Button } from '../parts/controls.js'
 import { warn } from '../parts/notice.js'
 import { isQueued } from '../queued/words.js'
@@ -14,6 +14,7 @@ const PRINTED_KEPT = 50
 const DOTS_A_MM = 8
 const HOST_TIMEOUT_MS = 65_000 // the host gives up after a minute
 const DRAWER_FOR_MAX = 16
+const TITLE_MAX = 30
 
 const NOT_SET = mistake(
   '本机未设置打印方式，请到“设置”中选择。',
@@ -59,18 +60,31 @@ function printByBrowser(sheets) {
 
 export const callPrinter = body => call('POST', '/print', body, { timeoutMs: HOST_TIMEOUT_MS })
 
-/* The host opens the drawer only for this lane's new entries that have moved cash, and once (PT4). */
-async function printByHost(sheets, txns) {
-  for (const { canvas, bits } of sheets) {
-    const image = btoa(Array.from(bits, byte => String.fromCharCode(byte)).join(''))
-    await callPrinter({ width: canvas.width, image, drawer_for: txns.slice(-DRAWER_FOR_MAX) })
+/* A sheet as the host takes it. */
+export const imageOf = ({ canvas, bits }) => ({
+  width: canvas.width,
+  image: btoa(Array.from(bits, byte => String.fromCharCode(byte)).join('')),
+})
+
+/* The host opens the drawer only for this lane's new entries that have moved cash, and once (PT4). If the printer
+ * fails, the host keeps the sheets that have a `title`. */
+async function printByHost(sheets, txns, title) {
+  let hasFailed = false
+  for (const image of sheets.map(imageOf)) {
+    try {
+      if (!hasFailed) await callPrinter({ ...image, drawer_for: txns.slice(-DRAWER_FOR_MAX) })
+    } catch (error) {
+      if (!title || error.code !== 'printer_unavailable') throw error
+      hasFailed = true
+    }
+    if (hasFailed) await call('PUT', `/slips/${randomId()}`, { ...image, title: title.slice(0, TITLE_MAX) })
   }
 }
 
 /* One receipt follows the other, so that a slow printer cannot take all of the browser's connections. */
 let last = Promise.resolve()
 
-function print(makeRows, txns) {
+export function print(makeRows, txns = [], title) {
   const { by, width } = printing
   function fail(error) {
     warn(error instanceof Error ? NOT_DRAWN : error)
@@ -79,7 +93,7 @@ function print(makeRows, txns) {
   async function send(rows) {
     await new Promise(resolve => setTimeout(resolve, 30)) // the result is on the screen first
     const sheets = drawSheets(rows, width)
-    await (by === 'browser' ? printByBrowser(sheets) : printByHost(sheets, txns.filter(Boolean)))
+    await (by === 'browser' ? printByBrowser(sheets) : printByHost(sheets, txns.filter(Boolean), title))
   }
   try {
     if (!canPrint()) throw NOT_SET
@@ -91,7 +105,7 @@ function print(makeRows, txns) {
 }
 
 /* A result comes back after a reload (CT3), but its receipt must not come a second time without the mark. */
-function isFirstTime(txns) {
+export function isFirstTime(txns) {
   const printed = JSON.parse(localStorage.getItem(PRINTED)) ?? []
   localStorage.setItem(PRINTED, JSON.stringify([...new Set([...printed, ...txns])].slice(-PRINTED_KEPT)))
   return txns.some(txn => txn && !printed.includes(txn))
@@ -102,7 +116,8 @@ function isFirstTime(txns) {
  * `operator`, each line's `sku`, `qty` and `staff`, a top-up's `tenders`, and a refund's `of_txn`.
  *
  *   member     the account, whose masked phone number or card is printed
- *   pickupNo   is printed large; with `bar`, which is `{lines, note?}`, the bar's slip follows
+ *   pickupNo   is printed large
+ *   bar        the bar's slip, if it is to follow; see bar.js
  *   received   `{type, amount, change?}` of each tender that the cashier has collected */
 export function printOrder(answer, options = {}) {
   const orders = [answer].flat()
@@ -111,8 +126,10 @@ export function printOrder(answer, options = {}) {
   if (options.isReprint || (canPrint() && isFirstTime(names))) print(() => receiptRows(orders, options), txns)
 }
 
-/* Prints `{title, rows, txn?}`. The rows are those of paper.js, and `txn` is the entry that the slip is about. */
-export const printSlip = (slip, options = {}) => print(() => slipRows(slip, options), [slip.txn])
+/* Prints `{title, rows, txn?}`. The rows are those of paper.js, and `txn` is the entry that the slip is about.
+ * Unlike a receipt, it waits on the host for a printer that has failed. */
+export const printSlip = (slip, options = {}) =>
+  print(() => slipRows(slip, options), [slip.txn], options.isTest ? undefined : slip.title)
 
 /* For an order with cash whose receipt comes later. */
 export function openDrawerFor(txn) {

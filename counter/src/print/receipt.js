@@ -198,7 +198,7 @@ export function receiptRows(orders, { isReprint, member, received = [], pickupNo
     ...(isOne ? code(orders[0]) : []),
     Boolean(session.value.phone) && { centred: `${t('电话', 'Phone')} ${session.value.phone}` },
     ...(catalog.value.footer?.split('\n') ?? []).map(centred => ({ centred })),
-    ...(pickupNo && bar ? barRows({ pickupNo, bar, isReprint }, at) : []),
+    ...(bar ? [{ isCut: true }, ...barRows({ ...bar, isReprint })] : []),
   ])
 }
 

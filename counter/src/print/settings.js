@@ -1,10 +1,10 @@
-// The part of Settings that says how this device prints, and where the host's printer is.
+// The part of Settings that says how this device prints, and where the host's printers are.
 import { call } from '../api.js'
 import { withApproval } from '../parts/approval.js'
 import { Button, Field } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
-import { may, session } from '../session.js'
+import { may, readSession, session } from '../session.js'
 import { html, ref, t } from '../shared.js'
 import { callPrinter, canPrint, printSlip, printing } from './print.js'
 
@@ -29,7 +29,7 @@ function printTest() {
     { barcode: code },
     { centred: code },
   ]
-  printSlip({ title: t('打印测试', 'Test print'), rows })
+  printSlip({ title: t('打印测试', 'Test print'), rows }, { isTest: true })
 }
 
 const openDrawer = () => withApproval(approval => callPrinter({ drawer: true, approval }))
@@ -64,31 +64,56 @@ const Actions = () => html`<div class="actions">
 /* Nearly all receipt printers listen on port 9100, and their self-test page names only the IP address. */
 const withPort = typed => (/^[\d.]+$/.test(typed) ? typed + ':9100' : typed)
 
-const HostPrinter = {
-  setup() {
-    const address = ref(null)
-    const show = answer => {
-      if (answer) address.value = answer.address
-    }
-    const label = () => t('IP 地址，见打印机的自检页', 'IP address, as on its self-test page')
-    const edit = () =>
-      ask({
-        title: () => t('主机打印机的地址', "Address of the host's printer"),
-        action: () => t('保存', 'Save'),
-        fields: { address: address.value ?? '' },
-        body: form => html`<${Field} form=${form} name="address" kind="" inputmode="url" label=${label()} />`,
-        submit: form => call('PUT', '/printer', { address: withPort(form.address.normalize('NFKC').trim()) }),
-      }).then(show)
+/* `key` is the field of `GET /v1/printer`, and `otherwise` says what an empty address means. */
+const PLACES = {
+  store: {
+    key: 'address',
+    name: () => t('全店共用的打印机', "The store's printer"),
+    otherwise: () => t('尚未设置', 'Not set'),
+  },
+  lane: {
+    key: 'lane_address',
+    name: () => t('本收银台的打印机和钱箱', "This lane's printer and drawer"),
+    otherwise: () => t('使用全店共用的打印机', "It uses the store's printer"),
+  },
+  bar: {
+    key: 'bar_address',
+    name: () => t('吧台打印机（制作单）', "The bar's printer"),
+    otherwise: () => t('制作单随小票打印', 'Bar slips print with the receipts'),
+  },
+}
 
-    call('GET', '/printer').then(show).catch(warn)
+function askAddress(place, address) {
+  const label = () => t('IP 地址，见打印机的自检页', 'IP address, as on its self-test page')
+  return ask({
+    title: PLACES[place].name,
+    action: () => t('保存', 'Save'),
+    fields: { address },
+    body: form => html`<${Field} form=${form} name="address" kind="" inputmode="url" label=${label()} />`,
+    submit: form => call('PUT', '/printer', { for: place, address: withPort(form.address.normalize('NFKC').trim()) }),
+  })
+}
+
+const HostPrinters = {
+  setup() {
+    const addresses = ref(null)
+    async function edit(place) {
+      addresses.value = (await askAddress(place, addresses.value[PLACES[place].key])) ?? addresses.value
+      await readSession()
+    }
+    const row = place => html`<li>
+      <p>
+        <b>${PLACES[place].name()}</b>
+        <small>${addresses.value[PLACES[place].key] || PLACES[place].otherwise()}</small>
+      </p>
+      ${may('manage') && html`<${Button} text=${t('设置打印机', 'Set the printer')} act=${() => edit(place)} />`}
+    </li>`
+
+    call('GET', '/printer')
+      .then(answer => (addresses.value = answer))
+      .catch(warn)
     return () => html`<ul class="rows host-printer">
-      <li>
-        <p>
-          <b>${t('打印机地址（全店共用）', 'Printer address, for all devices')}</b>
-          <small>${address.value === '' ? t('尚未设置', 'Not set') : address.value}</small>
-        </p>
-        ${may('manage') && html`<${Button} text=${t('设置打印机', 'Set the printer')} act=${edit} />`}
-      </li>
+      ${addresses.value && (printing.by === 'host' ? Object.keys(PLACES) : ['bar']).map(row)}
     </ul>`
   },
 }
@@ -101,7 +126,7 @@ export const PrintSettings = () => html`<section class="panel stack">
   <div class="choices" role="group" aria-label=${t('打印方式', 'Printer')}>
     ${Object.entries(WAYS).map(([by, text]) => html`<${Choice} name="by" value=${by} text=${text()} />`)}
   </div>
-  ${printing.by === 'host' && html`<${HostPrinter} />`}
+  <${HostPrinters} />
   ${canPrint() && html`<${Widths} />`}
   <${Pickups} />
   ${canPrint() && html`<${Actions} />`}

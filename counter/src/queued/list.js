@@ -7,6 +7,7 @@ import { Button, Field, once, tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
 import { tenderName } from '../payments/wallets.js'
+import { barSlipOf, cancelAtBar } from '../print/bar.js'
 import { printOrder } from '../print/print.js'
 import { askPin, readReference, refuseCardNumber } from '../sell/checkout.js'
 import { handBackInWords } from '../sell/held.js'
@@ -141,11 +142,13 @@ function cancel(order) {
     'Only if the order was a mistake, or the goods have come back.',
   )
   return giveUp(order, what, effect, async () => {
+    const slip = await barSlipOf(order.order_no)
     const answer = await send(order, `/orders/${encodeURIComponent(order.order_no)}/cancel`, { verb: 'sale' }, what)
     const back = [...(answer.paid_out ?? []), ...(answer.refunded_to_payer ?? [])].map(one => ({
       type: one.tender,
       ...one,
     }))
+    if (slip) cancelAtBar(order.order_no, slip)
     if (back.length > 0) {
       printOrder(answer)
       await report(t('这一单此前已收款', 'This order had been paid'), handBackInWords(back))

@@ -200,7 +200,7 @@ class Receipts(PageCase):
         self.choose("The host's printer")
         self.page.see(self.printer.address, ".host-printer")
 
-        self.page.click("Set the printer")
+        self.page.click("Set the printer", ".host-printer li:first-child button")
         self.page.type("IP address, as on its self-test page", other.host)
         self.page.click("Save")
         self.addCleanup(self.manager.expect, 200, "PUT printer", {"address": ""})
