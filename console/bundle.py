@@ -21,7 +21,8 @@ import tempfile
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
 # esbuild writes only syntax that this version knows, and the counter refuses an older browser.
-OLDEST_CHROME = 109
+OLDEST_CHROME = 87
+CONSOLE_CHROME = 109  # the console needs top-level await
 OWN_FILE = re.compile(r'(<(?:script|link) [^>]*(?:src|href)=")([^"/][^"]*)(">)')
 
 
@@ -42,7 +43,8 @@ class Site:
 
     def compile(self, entry, is_classic):
         """Returns the code, its source map, and the libraries that it imports at once."""
-        form, target = ("iife", "es5") if is_classic else ("esm", f"chrome{OLDEST_CHROME}")
+        chrome = CONSOLE_CHROME if entry.is_relative_to(TOP / "console") else OLDEST_CHROME
+        form, target = ("iife", "es5") if is_classic else ("esm", f"chrome{chrome}")
         with tempfile.TemporaryDirectory() as scratch:
             out, facts = pathlib.Path(scratch, entry.name).resolve(), pathlib.Path(scratch, "facts.json")
             if subprocess.call([self.esbuild, entry, "--bundle", "--minify", "--charset=utf8",

@@ -76,10 +76,11 @@ take uqr dist/index.mjs js
 take marked lib/marked.esm.js js
 take jsbarcode dist/barcodes/JsBarcode.code128.min.js js
 take jsbarcode MIT-LICENSE.txt license.txt
+take core-js-bundle minified.js js
 take echarts dist/echarts.common.min.js js
 take echarts NOTICE notice.txt
 take echarts licenses/LICENSE-d3 d3-license.txt
-for package in vue element-plus htm write-excel-file fflate uqr marked echarts zrender; do
+for package in vue element-plus htm write-excel-file fflate uqr marked core-js-bundle echarts zrender; do
 	take "$package" LICENSE license.txt
 done
 cp "$cache/node_modules/axe-core/axe.min.js" "$out/.axe.js" || exit 1 # for the tests; it is never served

@@ -23,7 +23,7 @@ const name = () => t('扫码或搜索', 'Scan or search')
 /* Edits `search.text`. The field keeps the focus for the scanner, so it opens a touch screen's keyboard only after a
  * tap, which sets `search.isTapped`. */
 export function SearchField({ search, submit, hint, disabled }) {
-  return html`<form class="search" role="search" onSubmit=${submit}>
+  return html`<form class=${['search', { disabled }]} role="search" onSubmit=${submit}>
     <${Icon} of="scan" />
     <input
       type="search"

@@ -40,6 +40,7 @@ document.adoptedStyleSheets = [...document.adoptedStyleSheets, pageStyle]
 /* Otherwise the browser's own command would print a copy without the mark. */
 function removePaper() {
   document.querySelector('.paper')?.remove()
+  document.body.classList.remove('with-paper')
   pageStyle.replaceSync('')
 }
 addEventListener('afterprint', removePaper)
@@ -54,6 +55,7 @@ function printByBrowser(sheets) {
   paper.append(...canvases)
   paper.style.width = `${width}mm`
   document.body.append(paper)
+  document.body.classList.add('with-paper')
   pageStyle.replaceSync(`@page { size: ${width}mm ${height}mm; margin: 0 }`)
   window.print()
 }

@@ -64,7 +64,10 @@ export function MemberCard({ member, balances, action, remove }) {
         ${member.member?.name ? [...name][0] : html`<${Icon} of="bank_card" />`}
       </span>
       <p>
-        <span><b>${name}</b>${tiers.map(tier => html`<span class="tier">${nameOf('tier', tier)}</span>`)}</span>
+        <span class=${{ 'with-tiers': tiers.length > 1 }}>
+          <b>${name}</b>
+          ${tiers.map(tier => html`<span class="tier">${nameOf('tier', tier)}</span>`)}
+        </span>
         <small>${member.member?.phone}</small>
       </p>
       ${action}
@@ -257,10 +260,12 @@ function Actions({ payable, pay }) {
 }
 
 /* A narrow screen shows the lines only when the cashier unfolds them. */
+export const isUnfolded = ref(false)
+
 export const Cart = {
   props: ['isEditable', 'pay'],
   setup(props) {
-    const isUnfolded = ref(false)
+    isUnfolded.value = false
     const toggle = () => (isUnfolded.value = !isUnfolded.value)
     const showSelected = () => document.querySelector('.lines .selected')?.scrollIntoView({ block: 'nearest' })
     watch(

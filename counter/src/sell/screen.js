@@ -13,7 +13,7 @@ import { Waiting, voidPending } from '../payments/state.js'
 import { isPaymentCode, mayBePaymentCode, pendingOf } from '../payments/wallets.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
 import { useAppointments } from './appointment.js'
-import { Cart, changeStaff } from './cart.js'
+import { Cart, changeStaff, isUnfolded } from './cart.js'
 import { CheckedIn, checkInByKey, checkedIn, dismissCheckIn } from './check-in.js'
 import { amountField, entry, takePaymentScan, withoutSpaces } from './checkout.js'
 import { acceptPending, isCodeToCollect, mayAcceptPending, payByCode } from './code-payment.js'
@@ -245,7 +245,7 @@ export const Sell = {
       <${TopBar} start=${start()} />
       <h1 class="unseen">${t('收银', 'Sell')}</h1>
       <${Missed} of=${slot} />
-      <div class="work">
+      <div class=${['work', { 'with-unfolded-cart': isUnfolded.value }]}>
         ${step() === 'cart' ? atCart() : html`<${VIEWS[step()]} />`}
         <${Cart} isEditable=${step() === 'cart'} pay=${pay} />
       </div>

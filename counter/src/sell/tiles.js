@@ -72,14 +72,15 @@ export const Tiles = {
       const more = html`<button type="button" class="button" onClick=${() => (shown.value += PAGE)}>
         ${t('显示更多', 'Show more')}
       </button>`
-      return html`<section class="articles" aria-label=${t('商品', 'Articles')}>
+      const options = OptionBar()
+      return html`<section class=${['articles', { 'with-options': options }]} aria-label=${t('商品', 'Articles')}>
         ${categories.length > 1 && html`<div class="chips">${[null, ...categories].map(chip)}</div>`}
         <div class="tiles" key=${`${category.value} ${props.text}`}>
           ${articles.value.slice(0, shown.value).map(tile)}
           ${articles.value.length > shown.value && more}
           ${articles.value.length === 0 && html`<p class="empty">${none}</p>`}
         </div>
-        <${OptionBar} />
+        ${options}
       </section>`
     }
   },

@@ -629,7 +629,7 @@ class Page(PageCase):
         self.discard()
 
     def test_an_old_browser_gets_a_message(self):
-        self.page.cdp("Emulation.setUserAgentOverride", userAgent="Mozilla/5.0 Chrome/108.0.0.0 Safari/537.36")
+        self.page.cdp("Emulation.setUserAgentOverride", userAgent="Mozilla/5.0 Chrome/86.0.0.0 Safari/537.36")
         self.addCleanup(self.page.reload)
         self.addCleanup(self.page.cdp, "Emulation.setUserAgentOverride", userAgent="")
 
