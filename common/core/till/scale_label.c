@@ -37,10 +37,10 @@ bool scale_label_is_pattern(const char *pattern)
 	size_t weight = field_of(pattern, 'W').len;
 
 	if (len < MIN_DIGITS || len > SCALE_CODE_MAX_DIGITS || !is_digit(pattern[0]) ||
-	    pattern[len - 1] != 'C')
+	    (pattern[len - 1] != 'C' && pattern[len - 1] != 'X'))
 		return false;
-	for (size_t i = 0; i < len; i++)
-		digits += is_digit(pattern[i]);
+	for (size_t i = 0; i + 1 < len; i++)
+		digits += is_digit(pattern[i]) || pattern[i] == 'X';
 	return article > 0 && amount + weight > 0 && amount <= FIELD_MAX_DIGITS &&
 	       weight <= FIELD_MAX_DIGITS && digits + article + amount + weight + 1 == len;
 }
@@ -137,7 +137,7 @@ enum article_refusal scale_label_read(const struct catalog *c, const char *store
 
 		if (!fits(pattern, l->label))
 			continue;
-		if (!has_right_check_digit(l->label))
+		if (strchr(pattern, 'C') != NULL && !has_right_check_digit(l->label))
 			return ARTICLE_LABEL_CHECK_DIGIT;
 		a = article_of(c, store, l->label, field_of(pattern, 'I'));
 		if (a != NULL)

@@ -3,6 +3,7 @@
  *     26IIIIIAAAAAWWWWWC     a digit   itself             A   the amount, in fen
  *     261000101724012357     I         the article        W   the weight, in grams
  *                            C         the check digit of GS1, as in EAN-13
+ *                            X         any digit, such as a check digit of another kind
  *
  * The article's number is a barcode or an SKU: as printed, without its leading zeros, or with all that precedes it.
  */
@@ -11,7 +12,7 @@
 
 #include "common/core/till/catalog.h"
 
-/* True if it begins with a digit and ends with C, and has one run of I, and one of A or W or of both. */
+/* True if it begins with a digit and ends with C or X, and has one run of I, and one of A or W or of both. */
 bool scale_label_is_pattern(const char *pattern);
 
 /* Set the line's SKU, quantity and amount from l->label, or return why not. The amount is ARTICLE_NO_AMOUNT if the

@@ -27,7 +27,7 @@ static void read_scale_codes(struct body_scope *counter, struct catalog *c)
 			compile_fail(
 				counter, "scale_codes",
 				"must be patterns such as 21IIIIIAAAAAC: digits, I for the article, "
-				"A for fen or W for grams, and C at the end");
+				"A for fen or W for grams, X for a digit to ignore, and C or X at the end");
 	}
 }
 

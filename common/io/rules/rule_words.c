@@ -157,8 +157,8 @@ static const struct {
 	/* of the catalog */
 	{ "an option cannot be sold by weight", "做法或加料不能按重量销售" },
 	{ "must be patterns such as 21IIIIIAAAAAC: digits, I for the article, "
-	  "A for fen or W for grams, and C at the end",
-	  "须写成 21IIIIIAAAAAC 的形式：数字开头，I 为货号，A 为金额（分），W 为重量（克），末位 C 为校验位" },
+	  "A for fen or W for grams, X for a digit to ignore, and C or X at the end",
+	  "须写成 21IIIIIAAAAAC 的形式：数字开头，I 为货号，A 为金额（分），W 为重量（克），X 为忽略的一位，末位为校验位 C 或 X" },
 	{ "must be 1, 10 or 100 fen", "必须是 1、10 或 100（分）" },
 	{ "is no CSV text; in Excel, save it as CSV UTF-8",
 	  "不是 CSV 文本，请在 Excel 中另存为“CSV UTF-8”" },

@@ -43,8 +43,8 @@ const freeOffHint = () =>
 
 const scaleHint = () =>
   t(
-    '使用条码秤时填写。I 货号，A 金额，W 克数，C 校验位；多种格式用空格分开。',
-    'For scales that print labels. I article, A amount, W grams, C check digit. Put a space between two formats.',
+    '使用条码秤时填写。I 货号，A 金额，W 克数，C 校验位，X 忽略该位；多种格式用空格分开。',
+    'For scales that print labels. I article, A amount, W grams, C check digit, X ignored. Separate formats by spaces.',
   )
 
 const Fields = ({ draft }) => html`<fieldset disabled=${!may('propose')}>

@@ -216,8 +216,9 @@ class Files(unittest.TestCase):
     def test_bad_settings_have_their_messages(self):
         for counter, en, zh in (
                 ({"cash_unit": 5}, "counter.cash_unit: must be 1, 10 or 100", "必须是 1、10 或 100"),
-                *(({"scale_codes": [pattern]}, "must be patterns such as", "末位 C 为校验位")
-                  for pattern in ("21IIIIIAAAAA", "21IIIIIIIIIIC", "21IIAAAIIAAAC", "IIIIIAAAAAC", "2IAAAAAAAAAC")),
+                *(({"scale_codes": [pattern]}, "must be patterns such as", "末位为校验位 C 或 X")
+                  for pattern in ("21IIIIIAAAAA", "21IIIIIIIIIIC", "21IIAAAIIAAAC", "IIIIIAAAAAC", "2IAAAAAAAAAC",
+                                  "21IIIIIAAAACX", "21IIXIIAAAAAC")),
                 ({"free_off": -1}, "counter.free_off: must be from 0", "free_off"),
                 ({"foter": "x"}, "did you mean 'footer'?", "是否想写“footer”")):
             with self.subTest(en):

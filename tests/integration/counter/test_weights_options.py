@@ -22,7 +22,9 @@ TEA,奶茶,Milk tea,milk tea,16,杯,,,
 13,三分糖,Less sugar,做法,0,,milk tea,,
 """
 RULES = {"name": "lines", "account_types": [{"name": "default"}],
-         "counter": {"catalog": "catalog.csv", "scale_codes": ["21IIIIIAAAAAC", "26IIIIIAAAAAWWWWWC", "22IIIIIWWWWWC"]},
+         "counter": {"catalog": "catalog.csv",
+                     "scale_codes": ["21IIIIIAAAAAC", "26IIIIIAAAAAWWWWWC", "22IIIIIWWWWWC", "27IIIIIXAAAAC",
+                                     "24IIIIIAAAAAWWWWWX"]},
          "packages": [{"id": "teas", "name": "Ten teas", "uses": 10, "list": 1600, "price": 12000, "sku": "TEA"}],
          "prices": [{"id": "member", "type": "price", "value": 1196, "sku": ["10001"]}],
          "promotions": [{"id": "second", "name": "第二杯半价", "type": "percentage", "value": 50, "buy": 1, "get": 1,
@@ -84,6 +86,12 @@ class Lines(CounterCase):
         wait_until(lambda: self.chain.sql("SELECT level, qty_unit FROM book.stock") == [[str(self.level()), "kg"]])
         groups = self.chain.tribctl("report", "sales", "--by", "sku")["groups"]
         self.assertIn("kg", [row.get("qty_unit") for row in groups])
+
+    def test_a_pattern_ignores_a_digit_in_the_middle_or_at_the_end(self):
+        for digit in "07":
+            self.sell([label(f"27 10001 {digit} 1724"), {"label": f"24100010172401235{digit}"}], 3448)
+
+        self.cashier.expect("bad_value", "POST sales", self.order([{"label": "2710001017240"}], 1724))
 
     def test_a_weight_gets_the_members_price(self):
         for one in (line(APPLES, 1235), {"label": LABEL}):
