@@ -56,14 +56,24 @@ export function useKeys(layer) {
 
 let audio
 
-/* A low tone, unlike the scanner's own, says that a scan was refused. */
-export function beep() {
+/* Plays each `[hertz, seconds]` after the other. */
+function play(type, ...tones) {
   audio ??= new AudioContext()
-  const tone = new OscillatorNode(audio, { type: 'square', frequency: 330 })
-  tone.connect(new GainNode(audio, { gain: 0.3 })).connect(audio.destination)
-  tone.start()
-  tone.stop(audio.currentTime + 0.4)
+  let at = audio.currentTime
+  for (const [frequency, seconds] of tones) {
+    const tone = new OscillatorNode(audio, { type, frequency })
+    tone.connect(new GainNode(audio, { gain: type === 'square' ? 0.3 : 0.8 })).connect(audio.destination)
+    tone.start(at)
+    at += seconds
+    tone.stop(at)
+  }
 }
+
+/* A low tone, unlike the scanner's own, says that a scan was refused. */
+export const beep = () => play('square', [330, 0.4])
+
+/* Three rising tones say that a customer's payment has arrived. */
+export const chime = () => play('triangle', [784, 0.13], [988, 0.13], [1319, 0.35])
 
 export function missScan(text) {
   beep()

@@ -1,6 +1,6 @@
 // What a sale and a top-up share when a payment code pays them: charging it, and waiting for the customer.
 import { mistake } from '../api.js'
-import { beep } from '../keys.js'
+import { beep, chime } from '../keys.js'
 import { watch } from '../shared.js'
 
 export const ALREADY_PAID = mistake(
@@ -46,5 +46,6 @@ export async function isPaidInTheEnd(slot, { payment_ref: number }) {
   if (state() === 'pending') await new Promise(resolve => (stop = watch(state, resolve)))
   stop?.()
   if (state() === 'voided') beep()
+  if (state() === 'paid') chime()
   return state() === 'paid'
 }

@@ -641,3 +641,21 @@ class CounterPayments(PageCase):
         page.wait_for(".banners:not(:has(.unused-payments))")
         page.open_shift()
         page.click("Sell")
+
+    def test_a_sound_says_that_the_money_has_arrived_but_not_that_it_was_recorded(self):
+        self.page.js("""window.tones = []
+            OscillatorNode.prototype.start = function () { tones.push(this.frequency.value) }
+            OscillatorNode.prototype.stop = () => {}""")
+        self.addCleanup(self.page.reload)
+        self.page.scan(TEA)
+        self.step(" ")
+        self.page.click("WeChat Pay")
+        self.page.click("Record only")
+        self.next_sale()
+        self.assertEqual(self.page.js("return tones"), [])
+
+        self.page.scan(TEA)
+        self.scan_code()
+
+        self.next_sale()
+        self.assertEqual(self.page.js("return tones"), [784, 988, 1319])
