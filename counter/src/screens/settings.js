@@ -7,6 +7,7 @@ import { TopBar } from '../parts/frame.js'
 import { warn } from '../parts/notice.js'
 import { ReceptionSettings } from '../parts/reception.js'
 import { PrintSettings } from '../print/settings.js'
+import { DisplaySettings } from '../sell/customer.js'
 import { employee, may, readSession, session } from '../session.js'
 import { html, ref, t, word } from '../shared.js'
 import { newPinLabel, takeNewPin } from './sign-in.js'
@@ -174,6 +175,7 @@ export const Settings = {
           </ul>
         </section>
         <${PrintSettings} />
+        <${DisplaySettings} />
         ${may('manage') && html`<${Devices} />`}
         ${may('manage') && html`<${ReceptionSettings} />`}
         ${isHosted.value && html`<${Hosted} />`}

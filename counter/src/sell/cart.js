@@ -259,6 +259,9 @@ function Actions({ payable, pay }) {
   </div>`
 }
 
+/* What the draft's open orders cost. Until the host has priced them, it is their shelf price. */
+export const payableOf = data => sale.plan?.payable ?? shelfTotal(linesToPay(data)) + extrasTotal(listedExtras(data))
+
 /* A narrow screen shows the lines only when the cashier unfolds them. */
 export const isUnfolded = ref(false)
 
@@ -281,7 +284,7 @@ export const Cart = {
       const [{ lines }, extras, marks] = [shown, listedExtras(shown), marksOf(shown)]
       const planned = sale.plan && !isOtherOrder() ? sale.plan.payable - (sale.plan.quote?.payable ?? 0) : undefined
       const others = moneyOf(data.earlier) + (planned ?? extrasTotal(shown.extras))
-      const payable = sale.plan?.payable ?? shelfTotal(linesToPay(shown)) + extrasTotal(extras)
+      const payable = payableOf(shown)
       const latest = lines[sale.selected] ? articleName(articleOfSku(lines[sale.selected].sku)) : extras.at(-1)?.name
       const hints = isEditable && priced ? [couponWarning(priced), nearestMiss(priced)].filter(Boolean) : []
       const markRows = line =>

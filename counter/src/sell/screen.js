@@ -17,6 +17,7 @@ import { Cart, changeStaff, isUnfolded } from './cart.js'
 import { CheckedIn, checkInByKey, checkedIn, dismissCheckIn } from './check-in.js'
 import { amountField, entry, takePaymentScan, withoutSpaces } from './checkout.js'
 import { acceptPending, isCodeToCollect, mayAcceptPending, payByCode } from './code-payment.js'
+import { useCustomerDisplay } from './customer.js'
 import { changeDiscount } from './discount-dialog.js'
 import { changeExtra, chooseEntitlement, stepExtra } from './entitlements.js'
 import { moneyOf } from './extras.js'
@@ -227,6 +228,7 @@ export const Sell = {
     })
     onMounted(focus)
     useAppointments()
+    useCustomerDisplay()
     dismissCheckIn()
     useKeys({
       keys: () => ({ ...missedKeys(slot), ...KEYS[step()]() }),

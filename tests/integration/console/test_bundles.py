@@ -23,7 +23,7 @@ from harness import BUILD, TOP, http, scratch_dir, wait_until
 from page_visits import visit
 
 WORDS = pathlib.Path(BUILD, "common/io/words.js")
-PAGES = {"console": ["index.html"], "counter": ["index.html", "enroll.html"]}
+PAGES = {"console": ["index.html"], "counter": ["index.html", "enroll.html", "display.html"]}
 NAME_OF_CASH = "return pageModule('language').then(({ word }) => word('tender', 'cash'))"
 
 
