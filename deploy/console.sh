@@ -47,13 +47,14 @@ fetch()
 	rm -rf "$scratch" "$log"
 }
 
-# take PACKAGE FILE NAME: the copy is called PACKAGE-VERSION.NAME
+# take PACKAGE FILE NAME: the copy is called PACKAGE-VERSION.NAME, where @a/b becomes a-b
 take()
 {
-	local from=$cache/node_modules/$1 version
+	local from=$cache/node_modules/$1 name=${1#@} version
 
 	version=$(sed -n 's/^ *"version": "\(.*\)".*/\1/p' "$from/package.json" | head -n 1)
-	cp "$from/$2" "$scratch/$1-$version.$3" && gzip -9nk "$scratch/$1-$version.$3" ||
+	name=${name/\//-}-$version.$3
+	cp "$from/$2" "$scratch/$name" && gzip -9nk "$scratch/$name" ||
 		fail "$1 has no $2" "$1 中没有 $2"
 }
 
@@ -77,10 +78,12 @@ take marked lib/marked.esm.js js
 take jsbarcode dist/barcodes/JsBarcode.code128.min.js js
 take jsbarcode MIT-LICENSE.txt license.txt
 take core-js-bundle minified.js js
+take @zxing/library umd/index.min.js js # it contains ts-custom-error
 take echarts dist/echarts.common.min.js js
 take echarts NOTICE notice.txt
 take echarts licenses/LICENSE-d3 d3-license.txt
-for package in vue element-plus htm write-excel-file fflate uqr marked core-js-bundle echarts zrender; do
+for package in vue element-plus htm write-excel-file fflate uqr marked core-js-bundle @zxing/library ts-custom-error \
+	echarts zrender; do
 	take "$package" LICENSE license.txt
 done
 cp "$cache/node_modules/axe-core/axe.min.js" "$out/.axe.js" || exit 1 # for the tests; it is never served

@@ -61,3 +61,6 @@ export const loadQrCode = () => import('/vendor/uqr-0.1.3.js')
 
 /* The same for reading Markdown, when the user first opens a guide. */
 export const loadMarkdown = () => import('/vendor/marked-18.4.6.js')
+
+/* The same for reading barcodes, when a cashier first switches the camera on. */
+export const loadBarcodeReader = () => import('/vendor/zxing-library-0.23.0.js').then(() => window.ZXing)

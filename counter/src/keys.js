@@ -75,6 +75,12 @@ export const beep = () => play('square', [330, 0.4])
 /* Three rising tones say that a customer's payment has arrived. */
 export const chime = () => play('triangle', [784, 0.13], [988, 0.13], [1319, 0.35])
 
+/* A scan by the camera, which has no tone of its own. */
+export function takeCameraScan(text) {
+  play('square', [2000, 0.06])
+  layers.at(-1)?.scan(text)
+}
+
 export function missScan(text) {
   beep()
   for (const layer of layers) layer.miss?.(text)

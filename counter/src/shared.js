@@ -1,6 +1,6 @@
 // What the counter takes from the console.
 export { computed, createApp, html, onMounted, onUnmounted, reactive, ref, watch } from '../../console/src/libraries.js'
-export { loadUnzip, readJson } from '../../console/src/libraries.js'
+export { loadBarcodeReader, loadUnzip, readJson } from '../../console/src/libraries.js'
 export { cellsOf, decode } from '../../console/src/csv.js'
 export { codesOf, language, said, speak, t, word } from '../../console/src/language.js'
 export { count, money, pieces, signedPieces } from '../../console/src/numbers.js'

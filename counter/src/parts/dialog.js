@@ -2,6 +2,7 @@
 import { mistake, refusal } from '../api.js'
 import { missScan, useKeys } from '../keys.js'
 import { html, onMounted, reactive, ref, shallowReactive, t } from '../shared.js'
+import { CameraButton, CameraView } from './camera.js'
 import { Button, Field, Keypad, SCAN_REFUSED } from './controls.js'
 import { Refusal } from './notice.js'
 
@@ -93,8 +94,10 @@ const Dialog = {
     return () => html`<dialog ref=${element} tabindex="-1" aria-label=${entry.title()} onCancel=${() => answer()}>
       <h2>${entry.title()}</h2>
       ${entry.body(form, answer)}
+      ${entry.scan && html`<${CameraView} />`}
       <${Refusal} of=${form.error} />
       <div class="actions">
+        ${entry.scan && html`<${CameraButton} />`}
         ${!entry.isNotice && html`<${Button} text=${t('返回', 'Back')} shortcut="Esc" act=${() => answer()} />`}
         ${entry.action && html`<${Button} text=${entry.action()} ...${look} act=${submit} />`}
       </div>

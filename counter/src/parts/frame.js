@@ -6,6 +6,7 @@ import { SlipsBanner } from '../print/waiting.js'
 import { QueueBanner } from '../queued/list.js'
 import { employee, health, isOffline, session, signOut } from '../session.js'
 import { count, html, language, said, speak, t } from '../shared.js'
+import { CameraButton, CameraView } from './camera.js'
 import { Icon } from './icons.js'
 import { warn } from './notice.js'
 import { ReceptionLink } from './reception.js'
@@ -121,6 +122,7 @@ export function TopBar({ start }) {
   return html`<header class="top">
     <div class="bar">
       ${start}
+      <${CameraButton} />
       <p class="who">
         <b>${said(name) || store}</b>
         <small>${t(`${lane} 号收银台`, `Lane ${lane}`)} · ${employee.value?.name}</small>
@@ -128,5 +130,6 @@ export function TopBar({ start }) {
       <p class=${`connection ${kind}`}>${words}</p>
     </div>
     <${Banners} />
+    <${CameraView} />
   </header>`
 }

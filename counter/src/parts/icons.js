@@ -11,6 +11,7 @@ const PATHS = {
   reception: 'M3 5h14v12H3zM3 8.5h14M7 3v3M13 3v3',
   lock: 'M4.5 9h11v8h-11zM7 9V6.5a3 3 0 0 1 6 0V9',
   scan: 'M3 6V3.5h3M14 3.5h3V6M17 14v2.5h-3M6 16.5H3V14M7 7v6M10 7v6M13 7v6',
+  camera: 'M2.5 6h3.2L7 4h6l1.3 2h3.2v10h-15zM7 10.8a3 3 0 1 0 6 0 3 3 0 1 0-6 0',
   warning: 'M10 3 18 17H2zM10 8v4M10 14.4v.1',
   done: 'm5 10.5 3.5 3.5L15 6.5',
   erase: 'M7 5h10v10H7l-4.5-5zM9.5 8l4 4M13.5 8l-4 4',

@@ -107,6 +107,8 @@ def allow_downloads(driver, folder):
 class Browser:
     """A Chromium. Texts are those that the user sees; the language is English unless a test changes it."""
 
+    flags = FLAGS
+
     def __init__(self, chain, folder):
         self.chain = chain
         self.recovery_codes = {}  # the unused ones of each user who has TOTP
@@ -121,7 +123,7 @@ class Browser:
         self._prepare_window()
 
     def start(self, folder):
-        return start_chromium(folder)
+        return start_chromium(folder, self.flags)
 
     def _prepare_window(self):
         self.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "America/Lima"})

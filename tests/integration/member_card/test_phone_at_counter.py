@@ -1,5 +1,5 @@
 """A member's phone at the counter. One Chromium is the phone, 360 px wide, and another is a lane of store 0101.
-zbarimg reads each code from the phone's screen."""
+zbarimg reads each code from the phone's screen, or the lane's fake camera does."""
 
 import json
 import re
@@ -12,8 +12,9 @@ import pytest
 
 import counter_case
 from console_case import OneDayChain, lacking, open_browser
-from counter_page import DESKTOP, CounterPage
+from counter_page import DESKTOP, HANDHELD
 from counter_page_case import CATALOG, CUP, TEA
+from fake_camera import BLANK, CameraPage
 from harness import wait_until
 from member_page import PIN
 from merchants import collect_in_stores
@@ -52,7 +53,7 @@ class PhoneAtCounter(PaymentCase):
         wait_wallets(cls.chain, [cls.chain.store("0101")])
         cls.chain.staff("add", "0101", "1", "--name", "周敏", "--rights", "all")
         cls.phone, cls.counter = (open_browser(cls.chain, cls.addClassCleanup, kind, has_users=False)
-                                  for kind in (Phone, CounterPage))
+                                  for kind in (Phone, CameraPage))
         cls.counter.resize(DESKTOP)
         cls.counter.open(cls.chain.store("0101")["url"])
         cls.counter.speak("en")
@@ -279,3 +280,53 @@ class PhoneAtCounter(PaymentCase):
 
         counter.see("The new PIN is set.")
         self.till("/v1/sales", {"card_no": code, "amount": 100, "pin": "9153"})
+
+    def test_the_camera_reads_a_barcode_a_member_code_and_a_payment_code_once_each(self):
+        counter, first_scan = self.counter, len(self.gateways.scans)
+        self.member_with_pass(500)
+        self.chain.wait_at_rest()
+        counter.resize(HANDHELD)
+        self.addCleanup(counter.resize, DESKTOP)
+        self.addCleanup(counter.switch_camera_off)
+        counter.reload()
+        self.assertNotIn("zxing", counter.js("return performance.getEntries().map(one => one.name).join()"))
+        counter.js("sessionStorage.sent = ''")
+
+        counter.show(counter.bars(TEA))
+        counter.see("20.00", ".charge")
+        counter.keep_showing()
+        counter.look("camera")
+        self.assertIn("20.00", counter.text(".charge"))
+        self.visit("/")
+        counter.show(counter.photograph(self.phone.find("svg.qr").screenshot_as_base64))
+        counter.wait_for(".identity")
+        counter.keep_showing()
+        counter.show(counter.qr_code(self.gateways.payment_code("wechat", "instant")))
+        counter.wait_for(".paid")
+        counter.keep_showing()
+        counter.look("camera-paid", ("zh",))
+
+        sent = counter.js("return sessionStorage.sent").split("\n")
+        self.assertEqual([sent.count(f"POST /v1/{call}") for call in ("cards/search", "payments", "sales")], [1, 1, 1])
+        self.assertEqual([self.gateways.kept(number) for number in self.gateways.scans[first_scan:]], [1500])
+        self.next_sale()
+
+    def test_a_barcode_counts_again_after_it_has_left_the_picture_but_not_after_a_blur(self):
+        counter, upright = self.counter, self.counter.bars(TEA, turn=88)
+        self.addCleanup(counter.switch_camera_off)
+
+        counter.show(*[upright] * 4, BLANK)
+        counter.see("20.00", ".charge")
+        counter.keep_showing(60)
+        self.assertIn("20.00", counter.text(".charge"))
+        counter.show(*[upright] * 4, *[BLANK] * 8)
+        counter.see("3", ".tile .badge")
+        counter.look("camera-desktop", ("zh",))
+        counter.click("Lock")
+
+        counter.click("周敏")
+        counter.press(counter_case.PIN, "Enter")
+        counter.see("Oolong tea", ".lines")
+        self.assertEqual(counter.texts(".camera"), [])
+        counter.click("Clear")
+        counter.click("Yes, discard")
