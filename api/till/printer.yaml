@@ -103,7 +103,7 @@ paths:
       operationId: setPrinter
       tags: [Counter]
       summary: Set the address of one of the host's printers
-      description: It needs the right `manage`. Slips that wait go to the new address.
+      description: It needs the right `manage`. Slips that wait go to the new address. A hosted store refuses it.
       security: [{counter: []}]
       requestBody:
         required: true

@@ -1,5 +1,5 @@
 // The part of Settings that says how this device prints, and where the host's printers are.
-import { call } from '../api.js'
+import { call, isHosted } from '../api.js'
 import { withApproval } from '../parts/approval.js'
 import { Button, Field } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
@@ -13,6 +13,7 @@ const WAYS = {
   browser: () => t('本机打印机', "This device's printer"),
   host: () => t('主机打印机', "The host's printer"),
 }
+const ways = () => Object.keys(WAYS).filter(by => by !== 'host' || !isHosted.value)
 const PICKUPS = {
   options: () => t('可选做法或有备注时', 'With options or notes'),
   always: () => t('每单都要', 'For each sale'),
@@ -124,9 +125,9 @@ export const PrintSettings = () => html`<section class="panel stack">
     ${t('只对本机有效。平板请选“主机打印机”。', "This applies to this device only. A tablet uses the host's printer.")}
   </p>
   <div class="choices" role="group" aria-label=${t('打印方式', 'Printer')}>
-    ${Object.entries(WAYS).map(([by, text]) => html`<${Choice} name="by" value=${by} text=${text()} />`)}
+    ${ways().map(by => html`<${Choice} name="by" value=${by} text=${WAYS[by]()} />`)}
   </div>
-  <${HostPrinters} />
+  ${!isHosted.value && html`<${HostPrinters} />`}
   ${canPrint() && html`<${Widths} />`}
   <${Pickups} />
   ${canPrint() && html`<${Actions} />`}

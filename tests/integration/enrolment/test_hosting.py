@@ -227,11 +227,13 @@ class Hosting(HostingCase):
         wait_until(lambda: kinds().count("lane_paired") == 2, what="the staff log")
         self.assertEqual(kinds().count("code_wrong"), 1)
 
-    def test_through_the_proxy_the_admin_token_is_void_and_the_session_says_so(self):
+    def test_through_the_proxy_the_admin_token_is_void_and_no_printer_can_be_set(self):
         _, call, cookie = self.open_store()
 
         self.assertEqual(call("GET /v1/health", token=self.admin_token)[0], 401)
         self.assertTrue(call("GET /v1/session", cookie=cookie)[2]["is_hosted"])
+        self.assertEqual(call("PUT /v1/printer", {"address": "127.0.0.1:9100"}, cookie=cookie)[0], 400)
+        self.assertEqual(call("GET /v1/printer", cookie=cookie)[2]["address"], "")
 
 
 @pytest.mark.extended

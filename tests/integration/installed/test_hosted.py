@@ -73,6 +73,7 @@ class Hosted(HostedCase):
         page.click("Settings")
         page.see("can sell nothing without the Internet")
         page.see("from 127.0.0.")
+        self.assertNotIn("host's printer", page.text("main"))
         page.resize(HANDHELD)
         with page.without_server():
             page.see("Nothing can be sold, not even for cash.")
