@@ -7,7 +7,8 @@ paths:
       summary: Refund a receipt, wholly or in part
       description: >-
         A sale's money goes back to the other tenders first, in receipt order, then onto the card; with `to`, all of it
-        goes onto the card. What a refund of a top-up pays out depends on how much of it was used, and on the `cause`.
+        goes onto the card, and with `tender` to that tender alone.
+        What a refund of a top-up pays out depends on how much of it was used, and on the `cause`.
         Any store can refund a sale: it gets the receipt from the other store while the till waits. Only the store that
         took the money can refund a top-up.
 
@@ -467,6 +468,11 @@ components:
             they paid, at their price. `merchant`: the store cannot serve the customer any more, so they get back the
             part that they did not use, bonuses included, at the ratio of what they paid to what they got. The refund of
             a sale only records it.
+        tender:
+          enum: [stored_value, cash, bank_card, alipay, wechat, unionpay, other]
+          description: >-
+            Of a sale: only this tender gets money back, and at most what is left of its payment. Without `amount` and
+            `lines`, it gets all of that.
         to:
           enum: [stored_value]
           description: >-
@@ -620,6 +626,7 @@ components:
         lines: {type: array, items: {$ref: '#/components/schemas/RefundLine'}, minItems: 1, maxItems: 500}
         restock: {type: boolean}
         cause: {type: string, enum: [customer, merchant]}
+        tender: {enum: [stored_value, cash, bank_card, alipay, wechat, unionpay, other]}
         to: {enum: [stored_value]}
         reason: {type: string, minLength: 1, maxLength: 200}
         operator: {$ref: '#/components/schemas/Operator'}

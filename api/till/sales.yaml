@@ -472,6 +472,11 @@ components:
           minimum: 0
           maximum: 100
           description: 'In place of `manual_off`: the percent that come off.'
+        priced:
+          type: boolean
+          description: >-
+            True: the till has priced the order. No price, promotion or membership lowers it, and HQ bears no discount.
+            Points are earned, and may pay. Not with `coupons`, and not at a counter.
         round_cash:
           type: boolean
           description: >-
@@ -634,6 +639,11 @@ components:
           minimum: 0
           maximum: 100
           description: 'In place of `manual_off`: the percent that come off.'
+        priced:
+          type: boolean
+          description: >-
+            True: the till has priced the order. No price, promotion or membership lowers it, and HQ bears no discount.
+            Points are earned, and may pay. Not with `coupons`, and not at a counter.
         round_cash:
           type: boolean
           description: >-

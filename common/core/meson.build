@@ -64,6 +64,7 @@ common_core_sources = files(
   'till/package.c',
   'till/refund.c',
   'till/refund_lines.c',
+  'till/refund_tenders.c',
   'till/refund_to_card.c',
   'till/refund_to_payer.c',
   'till/reprice.c',

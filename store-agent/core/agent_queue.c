@@ -236,6 +236,7 @@ enum code agent_queue_sell(const struct agent_case *x, struct till_facts *facts)
 	cmd.slip = o->sale;
 	cmd.amount = o->sale->list_amount;
 	cmd.prices_amount = o->sale->is_amount_priced;
+	cmd.is_priced = o->sale->is_priced;
 	cmd.credit = (struct staff_credit){ o->sale->staff, o->sale->second_staff,
 					    o->sale->second_percent };
 	cmd.may_change_price = true;

@@ -38,6 +38,12 @@ static enum code refund_top_up(const struct agent_case *x, const struct receipt 
 		facts->detail = DETAIL("只有消费才有商品明细", "only a sale has lines");
 		return CODE_BAD_VALUE;
 	}
+	if (how->tender != NULL) {
+		facts->param = "tender";
+		facts->detail = DETAIL("只有消费退款才能指定支付方式",
+				       "only the refund of a sale names a tender");
+		return CODE_BAD_VALUE;
+	}
 	if (how->to_card) {
 		facts->param = "to";
 		facts->detail =

@@ -16,7 +16,8 @@ static int check_receipt(struct folding *f, const Trib__V1__Refund *b)
 	const Trib__V1__Entry *e = f->e;
 	bool is_own = !b->has_of_node || b->of_node == e->node;
 
-	if (!money_is_amount(b->amount, b->returned != NULL || b->has_days_used ? 0 : 1) ||
+	if (!money_is_amount(b->amount,
+			     returned_has_lines(b->returned) || b->has_days_used ? 0 : 1) ||
 	    !money_is_amount(b->rest, 0) || b->amount + b->rest > AMOUNT_MAX)
 		return fold_refuse(f, "the refund's amount or rest is out of bounds");
 	if (b->of_seq < 1 || b->of_incarnation > INCARNATION_MAX ||
@@ -53,8 +54,8 @@ static int check_lines(struct folding *f, const Trib__V1__Refund *b)
 	if (!money_is_amount(b->points_returned, 0) || !money_is_amount(b->paid_by_points, 0) ||
 	    (b->points_returned == 0 && b->paid_by_points != 0))
 		return fold_refuse(f, "the points returned are out of bounds");
-	if (to == NULL)
-		return from == NULL && b->n_discounts == 0 && b->points_returned == 0 ?
+	if (!returned_has_lines(to))
+		return !returned_has_lines(from) && b->n_discounts == 0 && b->points_returned == 0 ?
 			       0 :
 			       fold_refuse(f, "discounts or points come back without lines");
 	if (from != NULL && from->n_amounts != to->n_amounts)

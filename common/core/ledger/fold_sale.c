@@ -97,7 +97,7 @@ static int check_amounts(struct folding *f, const Trib__V1__Sale *b)
 	    b->rounding != sold_off_by(b, RULE_ID_ROUNDING) || b->rounding > ROUNDING_MAX)
 		return fold_refuse(f,
 				   "the order discount or the rounding is not what was taken off");
-	if (b->n_lines == 0 && !b->is_amount_priced &&
+	if (sold_is_priced_by_till(b) &&
 	    sold_due(b) != b->list_amount - b->paid_by_points - b->manual_off - b->rounding)
 		return fold_refuse(f, "a discount is out of bounds");
 	if (!money_is_amount(b->payable, sold_due(b) > 0 ? 1 : 0))

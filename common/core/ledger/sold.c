@@ -136,8 +136,13 @@ bool returned_equal(const Trib__V1__Returned *x, const Trib__V1__Returned *y)
 {
 	if (x == NULL || y == NULL)
 		return x == y;
-	if (x->n_qty_milli != y->n_qty_milli || x->n_amounts != y->n_amounts)
+	if (x->n_qty_milli != y->n_qty_milli || x->n_amounts != y->n_amounts ||
+	    x->n_tenders != y->n_tenders)
 		return false;
+	for (size_t i = 0; i < x->n_tenders; i++) {
+		if (x->tenders[i] != y->tenders[i])
+			return false;
+	}
 	for (size_t i = 0; i < x->n_qty_milli && i < x->n_amounts; i++) {
 		if (x->qty_milli[i] != y->qty_milli[i] || x->amounts[i] != y->amounts[i])
 			return false;
@@ -151,9 +156,14 @@ const char *returned_fault(const Trib__V1__Returned *x)
 
 	if (x == NULL)
 		return NULL;
-	if (x->n_amounts < 1 || x->n_amounts > SALE_MAX_LINES || x->n_qty_milli != x->n_amounts ||
+	if (x->n_amounts + x->n_tenders < 1 || x->n_amounts > SALE_MAX_LINES ||
+	    x->n_qty_milli != x->n_amounts || x->n_tenders > SALE_MAX_TENDERS ||
 	    x->base.n_unknown_fields > 0)
 		return why;
+	for (size_t i = 0; i < x->n_tenders; i++) {
+		if (!money_is_amount(x->tenders[i], 0))
+			return why;
+	}
 	for (size_t i = 0; i < x->n_amounts; i++) {
 		if (!money_is_amount(x->qty_milli[i], 0) || !money_is_amount(x->amounts[i], 0))
 			return why;

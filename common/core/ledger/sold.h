@@ -42,6 +42,12 @@ static inline bool sold_has_lines(const Trib__V1__Sale *b)
 	return b->n_lines > 0 || b->is_amount_priced || b->points_used != 0 || b->n_discounts > 0;
 }
 
+/* True if no price, promotion or coupon applies to the sale. So HQ bears no discount of it. */
+static inline bool sold_is_priced_by_till(const Trib__V1__Sale *b)
+{
+	return b->is_priced || (b->n_lines == 0 && !b->is_amount_priced);
+}
+
 /* The part of a line's quantity that a membership includes. */
 static inline int64_t sold_included_qty(const Trib__V1__SaleLine *l)
 {
@@ -99,6 +105,12 @@ int MUST_CHECK sold_points(const Trib__V1__Sale *b, int64_t *ret);
 struct line_back {
 	int64_t qty_milli, amount;
 };
+
+/* Whether x, which may be NULL, keeps track of lines. It may have only tenders. */
+static inline bool returned_has_lines(const Trib__V1__Returned *x)
+{
+	return x != NULL && x->n_amounts > 0;
+}
 
 /* What this refund alone brings back of the i-th line of b->returned. */
 struct line_back returned_by(const Trib__V1__Refund *b, size_t i);

@@ -10,13 +10,14 @@
 #include "common/core/ledger/sold.h"
 #include "common/core/till/coupon.h"
 #include "common/core/till/refund_lines.h"
+#include "common/core/till/refund_tenders.h"
 #include "common/core/till/refund_to_card.h"
 #include "common/core/till/refund_to_payer.h"
 #include "common/core/till/savings.h"
 
-/* What is refunded of a receipt, over all tenders, before and after this refund. */
+/* What is refunded of a receipt, before and after this refund. */
 struct progress {
-	int64_t before, after;
+	struct tenders_back before, after;
 };
 
 static bool is_receipt_of(const struct receipt *of, const struct account *acc)
@@ -24,39 +25,25 @@ static bool is_receipt_of(const struct receipt *of, const struct account *acc)
 	const Trib__V1__Entry *e = of->entry;
 
 	return e->body_case == TRIB__V1__ENTRY__BODY_SALE && draft_is_entry_of(e, acc) &&
-	       of->refunded >= 0 && of->refunded <= e->sale->payable;
+	       e->sale->n_tenders <= SALE_MAX_TENDERS && of->refunded >= 0 &&
+	       of->refunded <= e->sale->payable;
 }
 
-/* The part of this refund that goes to a tender of `amount`. Tenders get their money back one after
- * the other; those before this one come to `offset`. */
-static int64_t part_of(const struct progress *p, int64_t offset, int64_t amount)
-{
-	int64_t from = p->before > offset ? p->before : offset;
-	int64_t to = p->after < offset + amount ? p->after : offset + amount;
-
-	return to > from ? to - from : 0;
-}
-
-/* Add what goes back to the tenders other than stored value. *ret_others is all that these paid. */
+/* Add what goes back to the tenders other than stored value. */
 static int pay_out(const struct receipt *of, int32_t day, const struct progress *p, struct arena *a,
-		   Trib__V1__Refund *body, int64_t *ret_others)
+		   Trib__V1__Refund *body)
 {
 	const Trib__V1__Sale *sale = of->entry->sale;
-	int64_t offset = 0;
 
 	body->paid_out = arena_alloc(a, sale->n_tenders * sizeof(Trib__V1__Tender *));
 	if (body->paid_out == NULL)
 		return ERR_FULL;
 	for (size_t i = 0; i < sale->n_tenders; i++) {
 		const Trib__V1__Tender *from = sale->tenders[i];
-		int64_t part;
+		int64_t part = p->after.fen[i] - p->before.fen[i];
 		Trib__V1__Tender *t;
 
-		if (tender_parse(from->type) == TENDER_KIND_STORED_VALUE)
-			continue;
-		part = part_of(p, offset, from->amount);
-		offset += from->amount;
-		if (part == 0)
+		if (tender_parse(from->type) == TENDER_KIND_STORED_VALUE || part == 0)
 			continue;
 		t = draft_tender(a, from->type, part, from->payment_ref);
 		if (t == NULL)
@@ -64,17 +51,22 @@ static int pay_out(const struct receipt *of, int32_t day, const struct progress 
 		refund_to_payer_mark(of, day, t);
 		body->paid_out[body->n_paid_out++] = t;
 	}
-	*ret_others = offset;
 	return 0;
 }
 
-/* Put stored value back into its lots. It comes after the other tenders, which paid `others`. */
-static int put_back(const struct receipt *of, const struct progress *p, int64_t others,
-		    int32_t today, struct draft *d, Trib__V1__Refund *body)
+/* Put stored value back into its lots: what the other tenders leave of all refunds. */
+static int put_back(const struct receipt *of, const struct progress *p, int32_t today,
+		    struct draft *d, Trib__V1__Refund *body)
 {
-	int64_t before = p->before > others ? p->before - others : 0;
-	int64_t after = p->after > others ? p->after - others : 0;
+	const Trib__V1__Sale *sale = of->entry->sale;
+	int64_t before = of->refunded, after = of->refunded + body->amount;
 
+	for (size_t i = 0; i < sale->n_tenders; i++) {
+		if (tender_parse(sale->tenders[i]->type) == TENDER_KIND_STORED_VALUE)
+			continue;
+		before -= p->before.fen[i];
+		after -= p->after.fen[i];
+	}
 	return draft_give_back(d, of, today, before, after, &body->back, &body->n_back);
 }
 
@@ -214,6 +206,34 @@ static enum code take_days_back(const struct till_context *t, const struct accou
 	return c;
 }
 
+/* Decide what comes back. facts->rest is what is left of the receipt, or of the tender that is named. */
+static enum code take_back(const struct till_context *t, const struct account *acc,
+			   const struct receipt *of, struct refund_command cmd, struct arena *a,
+			   Trib__V1__Refund *body, struct till_facts *facts)
+{
+	bool is_part = facts->rest < facts->payable - of->refunded;
+	enum code c;
+
+	/* HQ pays a membership's rest out by the sum refunded, so its refunds keep the usual order. */
+	if (body->is_of_membership && is_part) {
+		facts->param = "tender";
+		facts->detail =
+			DETAIL("付费会员按原支付顺序退款，请去掉 tender",
+			       "a membership is refunded in the usual order: remove tender");
+		return CODE_BAD_VALUE;
+	}
+	if (body->is_of_membership)
+		return take_days_back(t, acc, of, cmd, a, body, facts);
+	if (is_part && !cmd.has_amount && cmd.n_lines == 0) {
+		if (facts->rest == 0)
+			return CODE_REFUND_EXCEEDS_SALE;
+		cmd.has_amount = true;
+		cmd.amount = facts->rest;
+	}
+	c = refund_lines(of, &cmd, a, body, facts);
+	return c == CODE_OK && body->amount > facts->rest ? CODE_REFUND_EXCEEDS_SALE : c;
+}
+
 /* Uses of a package come back only whole (EN1). */
 static enum code check_uses(const struct receipt *of, int64_t amount, struct till_facts *facts)
 {
@@ -236,7 +256,7 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	struct progress p;
 	struct draft d;
 	bool is_refusing;
-	int64_t others, points;
+	int64_t points;
 	enum code c;
 
 	*ret_facts = facts;
@@ -249,14 +269,14 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	facts = draft_facts(acc, t->today);
 	facts.payable = of->entry->sale->payable;
 	facts.rest = facts.payable - of->refunded;
+	p.before = p.after = refund_tenders_so_far(of);
+	if (cmd->tender != NULL)
+		facts.rest = refund_tenders_left(of->entry->sale, &p.before, cmd->tender);
 	e.body_case = TRIB__V1__ENTRY__BODY_REFUND;
 	e.refund = make_body(t, of, cmd, a);
 	if (e.refund == NULL)
 		return CODE_INTERNAL;
-	if (e.refund->is_of_membership)
-		c = take_days_back(t, acc, of, *cmd, a, e.refund, &facts);
-	else
-		c = refund_lines(of, cmd, a, e.refund, &facts);
+	c = take_back(t, acc, of, *cmd, a, e.refund, &facts);
 	if (c == CODE_OK)
 		c = check_uses(of, e.refund->amount, &facts);
 	if (c == CODE_OK)
@@ -280,10 +300,11 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 							  is_service(of->entry, e.refund);
 	e.refund->for_services = contents_of(of->entry->sale, e.refund).for_services;
 	e.refund->has_for_services = e.refund->for_services != 0;
-	p = (struct progress){ of->refunded, of->refunded + e.refund->amount };
+	refund_tenders_add(of->entry->sale, cmd->tender, e.refund->amount, &p.after);
 	if (draft_init(&d, a, of->entry->n_effects + (size_t)acc->n_slices + 1) < 0 ||
-	    pay_out(of, t->business_day, &p, a, e.refund, &others) < 0 ||
-	    put_back(of, &p, others, t->today, &d, e.refund) < 0 ||
+	    pay_out(of, t->business_day, &p, a, e.refund) < 0 ||
+	    refund_tenders_record(of, &p.before, &p.after, a, e.refund) < 0 ||
+	    put_back(of, &p, t->today, &d, e.refund) < 0 ||
 	    (cmd->to_card && refund_to_card(t, of, cmd->spares_payers, &d, e.refund) < 0) ||
 	    draft_undo_points(&d, t, acc, of->entry, e.refund->points_returned,
 			      e.refund->points_clawed_back) < 0 ||

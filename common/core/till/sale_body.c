@@ -160,6 +160,9 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 	body->has_is_check_in = body->is_check_in = cmd->is_check_in;
 	if (add_lines(cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0)
 		return NULL;
+	body->has_is_priced = body->is_priced = cmd->is_priced && body->n_lines > 0;
+	if (body->is_priced)
+		return body;
 	return included_apply(t, acc, &cmd->after, a, body) < 0 ? NULL : body;
 }
 

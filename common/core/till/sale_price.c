@@ -52,7 +52,7 @@ static void sheet_init(struct sheet *s, const struct till_context *t, const Trib
 	*c = cart_of_context(t, s->region);
 	c->lines = s->lines;
 	c->n_lines = sold_count(b);
-	c->is_priced = b->n_lines == 0 && !b->is_amount_priced;
+	c->is_priced = sold_is_priced_by_till(b);
 	c->is_walk_in = b->is_walk_in;
 	c->tier = b->tier;
 	c->paid_tiers = (const char *const *)b->paid_tiers;

@@ -16,6 +16,7 @@
  *   T4  The refunds of a receipt add up to at most the receipt's amount (design invariant 12).
  *   T5  Several partial refunds of a receipt give exactly the same result as one refund of their
  *       sum.
+ *   T6  No tender gets back more than it has paid, whichever tenders the refunds name.
  *   CT8 A walk-in sale has no account, and uses no stored value, points or coupons. Only rules with
  *       `walk_ins` apply to it, and only the store that sold refunds it.
  */
@@ -158,6 +159,7 @@ struct sale_command {
 	const char *const *coupons;
 	bool is_by_catalog, may_change_price; /* see catalog_fill_sale() */
 	bool prices_amount; /* rules price an amount without lines, too */
+	bool is_priced; /* by the till: no price, promotion, coupon or membership lowers the lines */
 	struct manual_discount manual; /* above the catalog's free_off, it needs may_change_price */
 	bool rounds_cash; /* what cash pays is rounded down to the catalog's cash unit */
 	int64_t use_points; /* at most */
@@ -207,6 +209,7 @@ struct refund_command {
 	int64_t amount; /* without it and without lines, all that is left is refunded */
 	size_t n_lines;
 	const struct refund_line *lines;
+	const char *tender; /* of a sale: the only type that gets money back; or NULL */
 	const char *reason; /* or NULL */
 	bool is_by_merchant; /* the merchant is the cause, not the customer's wish */
 	bool to_card; /* of a sale: no other tender gets money back (refund_to_card.h) */
@@ -404,8 +407,9 @@ enum code sale_decide(const struct till_context *t, const struct account *acc,
 
 /* Refund of a sale: first the other tenders get their money back, in receipt order
  * (Refund.paid_out), then stored value (Refund.back). In Refund.back, expired_bonus is not part of
- * bonus: it came back and expired at once. of->refunded must be the sum of all refunds so far:
- * where this one begins depends only on it. A line that was sold in whole pieces comes back only in
+ * bonus: it came back and expired at once. of->refunded must be the sum of all refunds so far, and
+ * of->returned what the last one left. With cmd->tender, facts->rest is what is left of that type,
+ * and a refund without an amount and lines takes that much. A line that was sold in whole pieces comes back only in
  * whole pieces, else CODE_BAD_VALUE. Without an amount, a membership is refunded by its days left,
  * and its savings (EN5, EN31). */
 enum code refund_decide(const struct till_context *t, const struct account *acc,

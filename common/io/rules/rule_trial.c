@@ -105,7 +105,7 @@ bool rule_trial_add(struct rule_trial *t, const char *base64)
 	    reprice_sale(&t->by, e, &t->arena, &sale) == 0) {
 		add_sale(t, &booked, e->sale);
 		add_sale(t, &tried, &sale);
-		add(t->sums, "priced_by_till", sale.n_lines == 0 && !sale.is_amount_priced);
+		add(t->sums, "priced_by_till", sold_is_priced_by_till(&sale));
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP &&
 		   reprice_top_up(&t->by, e, &t->arena, &top_up) == 0) {
 		add_top_up(t, &booked, e->top_up);

@@ -207,7 +207,7 @@ static void add_refund(json_t *receipt, const Trib__V1__Refund *b, int64_t sign,
 		       const Trib__V1__Entry *of)
 {
 	const Trib__V1__Sale *sale = of != NULL ? of->sale : NULL;
-	bool has_lines = sale != NULL && b->returned != NULL &&
+	bool has_lines = sale != NULL && returned_has_lines(b->returned) &&
 			 b->returned->n_amounts == sale->n_lines;
 
 	for (size_t i = 0; has_lines && i < sale->n_lines; i++) {

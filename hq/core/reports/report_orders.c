@@ -301,7 +301,8 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 	int64_t n[REPORT_NUMBERS];
 	Trib__V1__SaleLine whole;
 
-	if (sale == NULL || b->returned == NULL || b->returned->n_amounts != sale->n_lines) {
+	if (sale == NULL || !returned_has_lines(b->returned) ||
+	    b->returned->n_amounts != sale->n_lines) {
 		const Trib__V1__SaleLine *l = whole_line(of, &whole);
 		int64_t pieces = pieces_of(of, b->amount, b->rest == 0 ? SOLD_PIECE : 0);
 

@@ -177,8 +177,8 @@ void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_SALE && sold_has_lines(e->sale) &&
 	    sold_is_sound(e))
 		put_sale(b, e);
-	else if (r != NULL && r->returned != NULL && returned_fault(r->returned) == NULL &&
-		 returned_fault(r->returned_before) == NULL)
+	else if (r != NULL && returned_has_lines(r->returned) &&
+		 returned_fault(r->returned) == NULL && returned_fault(r->returned_before) == NULL)
 		put_refund(b, e, r);
 	else
 		return;

@@ -154,7 +154,7 @@ void answer_put_refund(const struct agent_append *x, struct json_writer *w)
 	if (b->saved > 0)
 		writer_key_int(w, "saved", b->saved);
 	writer_key_int(w, "rest", b->rest);
-	if (b->returned != NULL)
+	if (returned_has_lines(b->returned))
 		put_returned(b, w);
 }
 

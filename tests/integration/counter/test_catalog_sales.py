@@ -70,6 +70,11 @@ class Sales(CounterCase):
                                 ["TEA", "tea", "1000", "2000", "900", MANAGER]])
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
 
+    def test_a_counter_cannot_say_that_its_lines_are_priced(self):
+        order = self.order(self.card(), lines=[line("TEA")], priced=True)
+
+        self.assertEqual(self.manager.expect("bad_value", "POST sales", order)["param"], "priced")
+
     def test_a_package_below_its_price_needs_the_right(self):
         card, (_, cashier) = self.number("62000"), self.employee("top_up")
         self.manager.expect(201, "POST cards", {"card_no": card, "member": {"name": "Xu"}})

@@ -155,6 +155,7 @@ static const Trib__V1__Returned *copy_returned(struct heap *heap, const Trib__V1
 	to = heap_copy(heap, from, sizeof(*from));
 	to->qty_milli = heap_copy(heap, from->qty_milli, from->n_qty_milli * sizeof(int64_t));
 	to->amounts = heap_copy(heap, from->amounts, from->n_amounts * sizeof(int64_t));
+	to->tenders = heap_copy(heap, from->tenders, from->n_tenders * sizeof(int64_t));
 	return to;
 }
 

@@ -88,7 +88,7 @@ static void read_refund(struct command_reader *r)
 	static const char *const targets[] = { TENDER_STORED_VALUE, NULL };
 	struct refund_command *how = &r->command.refund.how;
 	struct body_scope *top = &r->body.top;
-	int cause;
+	int cause, tender;
 
 	read_of(r);
 	command_proof(r);
@@ -98,6 +98,9 @@ static void read_refund(struct command_reader *r)
 	read_restock(r, how);
 	how->to_card = body_word(top, "to", BODY_OPTIONAL, targets) == 0;
 	fingerprint_text(&r->print, NULL, "to", how->to_card ? targets[0] : NULL, NULL);
+	tender = body_word(top, "tender", BODY_OPTIONAL, sale_tender_words);
+	how->tender = tender >= 0 ? sale_tender_words[tender] : NULL;
+	fingerprint_text(&r->print, NULL, "tender", how->tender, NULL);
 	cause = body_word(top, "cause", BODY_OPTIONAL, causes);
 	how->is_by_merchant = cause == 1;
 	if (cause >= 0)

@@ -253,11 +253,11 @@ static void read_package(struct command_reader *r, struct sale_command *c)
 /* A check-in is the sale of one piece for nothing. Every sale has a tender, and cash needs no PIN. */
 static void read_check_in(struct command_reader *r, struct sale_command *c)
 {
-	static const char *const others[] = { "amount",        "lines",      "tenders",
-					      "coupons",       "use_points", "allow_partial",
-					      "membership",    "package",    "walk_in",
-					      "queue",         "manual_off", "manual_total",
-					      "manual_percent" };
+	static const char *const others[] = { "amount",         "lines",      "tenders",
+					      "coupons",        "use_points", "allow_partial",
+					      "membership",     "package",    "walk_in",
+					      "queue",          "manual_off", "manual_total",
+					      "manual_percent", "priced" };
 	static const struct body_text text = { 1, 64, BODY_ANY };
 	static const struct tender nothing = { .type = "cash" };
 	struct body_scope *top = &r->body.top;
@@ -278,6 +278,22 @@ static void read_check_in(struct command_reader *r, struct sale_command *c)
 	c->n_lines = c->n_tenders = 1;
 	c->lines = r->lines;
 	c->tenders = &nothing;
+}
+
+/* A counter's prices are the catalog's and the rules' (CT7), so its cashiers cannot switch these off. */
+static void read_priced(struct command_reader *r, struct sale_command *c)
+{
+	struct body_scope *top = &r->body.top;
+
+	c->is_priced = command_bool(r, top, "priced");
+	c->prices_amount = r->call.who.has_chain_prices && !c->is_priced;
+	if (c->is_priced && r->call.who.is_counter)
+		body_refuse(top, "priced", CODE_BAD_VALUE, "收银端不能填写此项",
+			    "a counter sends none");
+	else if (c->is_priced && c->n_coupons > 0)
+		body_refuse(top, "priced", CODE_BAD_VALUE,
+			    "已计价的订单不能再用优惠券，请去掉 coupons",
+			    "no coupon applies to a priced order: remove coupons");
 }
 
 static void read_customer(struct command_reader *r, struct sale_command *c)
@@ -347,8 +363,8 @@ static void read_sale(struct command_reader *r)
 	else if (amount != 0 && amount != c->amount)
 		body_refuse(top, "amount", CODE_BAD_VALUE, "须等于各行金额之和",
 			    "must be the sum of the lines");
-	c->prices_amount = r->call.who.has_chain_prices;
 	read_coupons(r, c);
+	read_priced(r, c);
 	read_tenders(r, c);
 	read_manual(r, c);
 	c->rounds_cash = command_bool(r, top, "round_cash");
