@@ -38,11 +38,12 @@ paths:
                     description: What `POST /v1/cards` takes as `account_type`. The first is `default`.
                   articles:
                     type: array
-                    maxItems: 20000
+                    maxItems: 20200
                     items: {$ref: '#/components/schemas/Article'}
                     description: >-
-                      This store's articles, in the order of the catalog's file. Without a catalog, only `item`, which
-                      has no price.
+                      This store's articles, in the order of the catalog's file, and then its local articles. Without a
+                      catalog, the first is `item`, which has no price.
+                  local_price_max: {type: integer, description: The highest price of a local article.}
                   cash_unit:
                     type: integer
                     enum: [1, 10, 100]
@@ -105,6 +106,10 @@ components:
         name_en: {type: string}
         category: {type: string}
         price: {$ref: '#/components/schemas/Minor', description: 'Of one piece. Absent: the cashier enters the amount.'}
+        catalog_price: {$ref: '#/components/schemas/Minor', description: Only while `price` is the store's day price.}
+        day_price_min: {$ref: '#/components/schemas/Minor', description: Only if the store may set a day price.}
+        day_price_max: {$ref: '#/components/schemas/Minor'}
+        local_until: {$ref: '#/components/schemas/Day', description: 'It is a local article, and this is its last day.'}
         barcodes: {type: array, items: {type: string}}
         unit: {type: string, description: What `price` is for.}
         weighed: {type: boolean, description: 'It is sold by weight, and its unit is `kg` or `斤`.'}

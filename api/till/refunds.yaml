@@ -536,7 +536,8 @@ components:
         amount: {$ref: '#/components/schemas/Minor', description: At the shelf price.}
         catalog_amount:
           $ref: '#/components/schemas/Minor'
-          description: It differs from `amount` after a price change.
+          description: It differs from `amount` after a price change, and at a day price.
+        is_day_price: {const: true, description: '`amount` follows from the store''s day price.'}
         net: {$ref: '#/components/schemas/Minor', description: What was paid for the line.}
         returned_qty: {type: integer}
         returned_amount: {$ref: '#/components/schemas/Minor'}

@@ -33,11 +33,14 @@ paths:
     post:
       operationId: recordStock
       tags: [Counter]
-      summary: Record a delivery, count or write-off, or take articles off or on sale
+      summary: Record a delivery, count or write-off, take articles off or on sale, or set their prices
       description: >-
         It needs an `Idempotency-Key` or an `order_no`; without `order_no`, the key is the number. A number is recorded
         at most once, also on a replacement host. A record cannot be cancelled: correct a level by a count. On a
         counter's lane it needs the right `stock`. What is off sale is refused only on counters' lanes.
+
+
+        `price` sets day prices and local articles. It needs a manager's lane, and at a counter also `manage`.
       security: [{lane: []}, {counter: []}]
       parameters:
         - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -81,7 +84,17 @@ paths:
                     uplink: {state: online, since: '2026-11-22T08:02:51.408+08:00'}
         '400': {$ref: '#/components/responses/BadBody'}
         '401': {$ref: '#/components/responses/Unauthorized'}
-        '403': {$ref: '#/components/responses/Forbidden'}
+        '403':
+          description: Only a manager's lane sets prices. Or the Host or Origin header is not one that the agent serves.
+          headers:
+            Trib-Witness: {description: "With `forbidden`: how far the store's journal is.", schema: {type: string}}
+          content:
+            application/json:
+              schema:
+                oneOf: [{$ref: '#/components/schemas/ErrorUnauthorized'}, {$ref: '#/components/schemas/ErrorForbidden'}]
+              examples:
+                unauthorized: {$ref: '#/components/examples/unauthorized'}
+                forbidden: {$ref: '#/components/examples/forbidden'}
         '409':
           description: The request collides with an earlier one; nothing was done.
           headers: {Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}}
@@ -100,7 +113,7 @@ paths:
                 order_cancelled: {$ref: '#/components/examples/order_cancelled'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '422':
-          description: An article is unknown or not stocked, or HQ has taken it off sale; nothing was done.
+          description: An article is unknown or not stocked, or the rules forbid the action; nothing was done.
           headers:
             Trib-Witness: {$ref: '#/components/headers/Trib-Witness'}
             Idempotent-Replayed: {$ref: '#/components/headers/Idempotent-Replayed'}

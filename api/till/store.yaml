@@ -276,7 +276,8 @@ components:
         off_sale_rev:
           type: integer
           description: >-
-            Rises when the store takes an article off or on sale, so read the catalog again. Absent: it never has.
+            Rises when the store takes an article off or on sale, or sets a price, so read the catalog again. Absent: it
+            never has.
         down_seq: {type: integer, format: int64, description: Messages of HQ applied here.}
         version: {type: string}
 

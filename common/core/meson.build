@@ -77,6 +77,7 @@ common_core_sources = files(
   'till/scale_label.c',
   'till/sold_names.c',
   'till/store_payment.c',
+  'till/store_prices.c',
   'till/top_up.c',
   'till/top_up_limits.c',
   'till/top_up_refund.c',

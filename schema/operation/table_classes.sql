@@ -83,8 +83,8 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		('host', 'proved', NULL, '{entry}'),
 		('host', 'rebuilt', NULL, '{
 			order_record, receipt, refund, account_entry, lot_change, membership_entry, saving, budget_use,
-			day_run, day_seal, stock_level, first_count, off_sale, history_incarnation, history_name,
-			history_day, history_seal, history_entry
+			day_run, day_seal, stock_level, first_count, off_sale, store_price, history_incarnation,
+			history_name, history_day, history_seal, history_entry
 		}'),
 		('host', 'working', NULL, '{
 			down, question, meta, key_record, unanswered, foreign_receipt, found_member, holder, surplus,

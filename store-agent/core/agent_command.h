@@ -14,6 +14,7 @@
 #include "common/core/chain.h"
 #include "common/core/ledger/shift.h"
 #include "common/core/staff.h"
+#include "common/core/till/store_prices.h"
 #include "common/core/till/till.h"
 #include "store-agent/core/day_list.h"
 #include "store-agent/core/history.h"
@@ -301,6 +302,7 @@ struct agent_loaded {
 	struct queue_card queue_card; /* any role, and RETURN */
 	const int64_t
 		*queued_milli; /* a count of stock: for each line, what the unpaid orders have */
+	struct store_prices prices; /* SALE with lines, and STOCK */
 	struct budget_uses budgets; /* SALE, if the rules have budgets */
 	struct shift shift; /* at a counter: the lane's last one. The core folds the entry into it */
 	struct agent_day day; /* CLOSE_DAY: its entries so far */

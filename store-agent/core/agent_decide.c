@@ -287,6 +287,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
 	t.budgets = &l->budgets;
+	t.prices = &l->prices;
 	e = arena_alloc(&a->arena, sizeof(*e));
 	assert(e != NULL);
 	agent_header_fill(a, c, &t, e);
@@ -346,6 +347,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
 	t.budgets = &l->budgets;
+	t.prices = &l->prices;
 	t.may_fetch = a->link == AGENT_LINK_OPEN;
 	if (agent_judge_card(c, l) != CODE_OK && agent_want_once(a, c, l->named, false, out))
 		return;

@@ -147,10 +147,25 @@ static enum code close_day(const struct agent_case *x)
 	return agent_close(x->a, x->c, x->l, x->e, x->facts, x->out);
 }
 
+/* Nobody approves a price that the rules then refuse (CT6). */
+static enum code set_prices(const struct agent_case *x)
+{
+	enum code code = store_prices_check(x->t, x->c->stock, x->facts);
+
+	if (code != CODE_OK || x->c->is_manager)
+		return code;
+	if (x->c->is_counter)
+		return agent_judge_right(x, STAFF_MANAGE);
+	x->facts->article.why = ARTICLE_PRICE_BY_MANAGER;
+	return CODE_FORBIDDEN;
+}
+
 static enum code stock(const struct agent_case *x)
 {
 	x->e->body_case = TRIB__V1__ENTRY__BODY_STOCK;
 	x->e->stock = x->c->stock;
+	if (stock_is_of_prices(x->e))
+		return set_prices(x);
 	/* CT10 The goods of a queued order have left the shelf, but its sale will still lower the level. */
 	for (size_t i = 0; x->l->queued_milli != NULL && i < x->e->stock->n_lines; i++) {
 		Trib__V1__StockLine *l = x->e->stock->lines[i];

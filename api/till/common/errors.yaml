@@ -350,6 +350,8 @@ components:
         The lane's token is right, but this lane may not do this. After a lost host has spent a top-up a second time,
         also: the refund does not fit onto the card in this store.
       x-other-messages:
+        - zh: 只有店长收银台可以设置门店价格。
+          en: Only a manager's lane may set the store's prices.
         - zh: 本店不知道该卡的余额，只有店长收银台可以离线收单。
           en: This store does not know the card's balance. Only a manager's lane may queue the order.
         - zh: 离线订单只能由原收银机在十分钟内撤销。请到店长收银台办理。
@@ -761,6 +763,22 @@ components:
           en: No stock is kept of this article. Remove its line, or ask HQ to mark it as stocked in the catalog.
         - zh: 这件商品是总部下架的，门店不能上架。请联系总部。
           en: HQ has taken this article off sale, so the store cannot put it on sale. Ask HQ.
+        - zh: 总部未允许门店为这件商品设今日价。
+          en: HQ allows no day price for this article.
+        - zh: 今日价超出了总部允许的范围。请改为范围内的价格。
+          en: This day price is outside HQ's bounds. Enter a price within them.
+        - zh: 总部未允许门店添加临时商品。请总部添加这件商品。
+          en: HQ allows no local articles. Ask HQ to add this article.
+        - zh: 售价超过了临时商品的上限。请核对价格，或请总部添加这件商品。
+          en: A local article cannot cost so much. Check the price, or ask HQ to add it.
+        - zh: 这不是商品条码。请扫包装上的条码。
+          en: This is no article's barcode. Scan the one on its package.
+        - zh: 这是秤码，不能用作临时商品。请核对秤上的商品。
+          en: A scale's label cannot be a local article. Check the scale.
+        - zh: 商品目录中已有这个条码。如果它已下架或本店不售，请联系总部。
+          en: The catalog has this barcode. If it is off sale, or not for this store, ask HQ.
+        - zh: 本店最多可有 200 个临时商品和 1000 个今日价。请先删除不用的，或请总部建档。
+          en: A store has at most 200 local articles and 1,000 day prices. Remove some, or ask HQ to add the articles.
         - {zh: 总部的程序还不支持库存。请在总部升级后再试。, en: HQ's program does not know stock yet. Try again after HQ's upgrade.}
         - {zh: 本店目前不销售该会员方案，请选择其他方案。, en: This membership is not on sale here now. Choose another.}
         - {zh: 该等级已付费至十年以后，暂时不能再购买。, en: This tier is paid for ten more years. Buy it later.}

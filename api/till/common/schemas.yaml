@@ -345,7 +345,8 @@ components:
           $ref: '#/components/schemas/Minor'
           description: >-
             On a counter's lane, if the article has a price: the line at that price. It differs from `amount` after a
-            price change.
+            price change, and at a day price.
+        is_day_price: {const: true, description: '`amount` follows from the store''s day price.'}
         selling: {$ref: '#/components/schemas/Minor', description: The line at the member's price.}
         net:
           $ref: '#/components/schemas/Minor'
@@ -605,7 +606,7 @@ components:
         of reach, the refund gets `insufficient_here`.
 
     StockAction:
-      enum: [delivery, count, write_off, off_sale, on_sale]
+      enum: [delivery, count, write_off, off_sale, on_sale, price]
 
     StockLine:
       type: object
@@ -617,7 +618,17 @@ components:
           type: integer
           minimum: 0
           maximum: 999999999
-          description: 'In thousandths: one piece is 1000. Only a count may have 0. `off_sale` and `on_sale` have none.'
+          description: 'In thousandths: one piece is 1000. Only a count may have 0. The last three actions have none.'
+        price:
+          type: integer
+          minimum: 1
+          maximum: 999999999
+          description: 'Only for the action `price`: of one piece or unit. Absent: the store''s own price ends.'
+        name:
+          type: string
+          minLength: 1
+          maxLength: 120
+          description: With a `price`, it makes a local article, whose `sku` is its barcode. At most 120 bytes.
 
     QueuedOrder:
       description: A sale that the store has accepted at its own risk. It is not paid, and has no `txn`.

@@ -7,6 +7,7 @@
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/membership.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/stock.h"
 #include "common/core/money.h"
 
 #define ROUNDING_MAX 99 /* fen; the largest cash unit is one yuan */
@@ -27,6 +28,15 @@ static bool is_included_sound(const Trib__V1__SaleLine *l)
 	       x->last_day >= 0 && x->last_day <= MEMBERSHIP_LAST_DAY;
 }
 
+static bool is_day_price_sound(const Trib__V1__SaleLine *l)
+{
+	const Trib__V1__DayPrice *x = l->day_price;
+
+	return x->price >= 1 && x->price <= STOCK_PRICE_MAX &&
+	       text_is_valid(l->sku, STOCK_SKU_MAX) &&
+	       (x->set_by == NULL || text_is_valid(x->set_by, OPERATOR_MAX));
+}
+
 /* Check the lines, and set `room` to what each was made cheaper by. */
 static int check_lines(struct folding *f, const Trib__V1__Sale *b, int64_t *room)
 {
@@ -42,6 +52,7 @@ static int check_lines(struct folding *f, const Trib__V1__Sale *b, int64_t *room
 		    sold_net(l) > sold_selling(l) || sold_selling(l) > l->amount ||
 		    !money_is_amount(l->points, 0) || !money_is_amount(l->catalog_amount, 0) ||
 		    (l->included != NULL && !is_included_sound(l)) ||
+		    (l->day_price != NULL && !is_day_price_sound(l)) ||
 		    (l->has_rate_den && !is_rate(l->rate_num, l->rate_den)))
 			return fold_refuse(f, "a line is out of bounds");
 		room[i] = l->amount - sold_net(l);

@@ -12,6 +12,7 @@ const char *stock_cause_name(enum stock_cause cause)
 		[STOCK_WRITE_OFF] = "write_off",   [STOCK_OFF_SALE] = "off_sale",
 		[STOCK_ON_SALE] = "on_sale",       [STOCK_SALE] = "sale",
 		[STOCK_REDEMPTION] = "redemption", [STOCK_RETURN] = "return",
+		[STOCK_PRICE] = "price",
 	};
 
 	return names[cause];
@@ -92,7 +93,7 @@ bool stock_next_movement(const Trib__V1__Entry *e, const Trib__V1__Entry *sale, 
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		return next_line(e->sale, NULL, 1, position, ret);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_STOCK)
-		return next_recorded(e->stock, position, ret);
+		return !stock_is_of_prices(e) && next_recorded(e->stock, position, ret);
 	if (stock_refund_of(e) != NULL)
 		return sale != NULL && sale->body_case == TRIB__V1__ENTRY__BODY_SALE &&
 		       next_line(sale->sale, stock_refund_of(e), sign, position, ret);
@@ -106,6 +107,14 @@ bool stock_next_movement(const Trib__V1__Entry *e, const Trib__V1__Entry *sale, 
 
 /* ---- the entry's kind (kinds.h) ---- */
 
+static bool is_price_sound(const Trib__V1__Entry *e, const Trib__V1__StockLine *l)
+{
+	if (!l->has_price)
+		return l->name == NULL;
+	return stock_is_of_prices(e) && l->price >= 1 && l->price <= STOCK_PRICE_MAX &&
+	       (l->name == NULL || (l->name[0] != '\0' && text_is_valid(l->name, STOCK_NAME_MAX)));
+}
+
 static const char *fault(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Stock *b = e->stock;
@@ -113,7 +122,7 @@ static const char *fault(const Trib__V1__Entry *e)
 	int64_t queued_max = b->action == TRIB__V1__STOCK_ACTION__STOCK_COUNT ? STOCK_QTY_MAX : 0;
 
 	if (b->action < TRIB__V1__STOCK_ACTION__STOCK_DELIVERY ||
-	    b->action > TRIB__V1__STOCK_ACTION__STOCK_ON_SALE)
+	    b->action > TRIB__V1__STOCK_ACTION__STOCK_PRICE)
 		return "the action on stock is unknown";
 	if (b->n_lines < 1 || b->n_lines > STOCK_MAX_LINES || e->has_account ||
 	    e->order_no == NULL || (b->reason != NULL && !text_is_valid(b->reason, REASON_MAX)))
@@ -123,7 +132,7 @@ static const char *fault(const Trib__V1__Entry *e)
 
 		if (l->sku[0] == '\0' || !text_is_valid(l->sku, STOCK_SKU_MAX) ||
 		    l->qty_milli < 0 || l->qty_milli > qty_max || l->queued_milli < 0 ||
-		    l->queued_milli > queued_max)
+		    l->queued_milli > queued_max || !is_price_sound(e, l))
 			return "a line of stock is out of bounds";
 		for (size_t k = 0; k < i; k++) {
 			if (strcmp(b->lines[k]->sku, l->sku) == 0)

@@ -13,14 +13,17 @@
 
 #define STOCK_MAX_LINES 500
 #define STOCK_SKU_MAX 64 /* bytes */
+#define STOCK_NAME_MAX 120 /* bytes, of a local article */
+#define STOCK_PRICE_MAX INT64_C(999999999) /* fen, as in the catalog */
 #define STOCK_QTY_MAX INT64_C(999999999) /* thousandths; a scanned barcode is more */
 
-enum stock_cause { /* the first five are those of StockAction in entry.proto */
+enum stock_cause { /* the first six are those of StockAction in entry.proto */
 	STOCK_DELIVERY = 1,
 	STOCK_COUNT = 2,
 	STOCK_WRITE_OFF = 3,
 	STOCK_OFF_SALE = 4,
 	STOCK_ON_SALE = 5,
+	STOCK_PRICE = 6, /* no movement has it */
 	STOCK_SALE,
 	STOCK_REDEMPTION,
 	STOCK_RETURN,
@@ -39,7 +42,14 @@ const char *stock_cause_name(enum stock_cause cause);
 /* Whether lines with this cause have a quantity. */
 static inline bool stock_has_qty(enum stock_cause cause)
 {
-	return cause != STOCK_OFF_SALE && cause != STOCK_ON_SALE;
+	return cause != STOCK_OFF_SALE && cause != STOCK_ON_SALE && cause != STOCK_PRICE;
+}
+
+/* Whether e is a record of the store's own prices. */
+static inline bool stock_is_of_prices(const Trib__V1__Entry *e)
+{
+	return e->body_case == TRIB__V1__ENTRY__BODY_STOCK &&
+	       e->stock->action == TRIB__V1__STOCK_ACTION__STOCK_PRICE;
 }
 
 /* The refund that e is or undoes, if it may bring back lines of a sale of e's own store; else NULL. */

@@ -9,6 +9,7 @@
 #include "common/core/pricing/share.h"
 #include "common/core/till/gtin.h"
 #include "common/core/till/scale_label.h"
+#include "common/core/till/store_prices.h"
 
 static const struct article any_item = { .sku = "item",
 					 .name = "商品",
@@ -103,6 +104,15 @@ const struct article *catalog_find_code(const struct catalog *c, const char *sto
 	return catalog_find(c, store, code);
 }
 
+bool catalog_has_gtin(const struct catalog *c, const char *gtin)
+{
+	for (size_t i = 0; has_rows(c) && i < c->n; i++) {
+		if (has_gtin(c->rows[i].barcodes, gtin) || has_gtin(c->rows[i].sku, gtin))
+			return true;
+	}
+	return false;
+}
+
 /* A store's row takes the position of the general one, so that an article has the same tile in all stores. */
 const struct article *catalog_next(const struct catalog *c, const char *store, size_t *position)
 {
@@ -141,16 +151,51 @@ static enum code find_on_sale(const struct till_context *t, const char *sku, boo
 	return CODE_OK;
 }
 
+/* Whether the line's amount is what it costs at the article's price. A scale may round differently. */
+static bool has_price_of(const struct sale_line *l, const struct article *a)
+{
+	int64_t difference = l->amount - mul_div_half_up(a->price, l->qty_milli, SOLD_PIECE);
+
+	return difference == 0 || (l->label != NULL && scale_label_is_rounding(a, difference));
+}
+
+/* CG8, CG9 Give the line its amounts. A price has at most 9 digits, so these fit. */
+static void price_line(const struct till_context *t, const struct article *listed,
+		       struct sale_line *l)
+{
+	const struct store_price *day = store_prices_today(t, listed);
+	struct article present = *listed;
+	int64_t now;
+
+	present.price = day != NULL ? day->price : listed->price;
+	now = mul_div_half_up(present.price, l->qty_milli, SOLD_PIECE);
+	l->catalog_amount = mul_div_half_up(listed->price, l->qty_milli, SOLD_PIECE);
+	l->has_catalog_amount = true;
+	if (l->amount == ARTICLE_NO_AMOUNT || (l->is_weight_printed && l->amount > now))
+		l->amount = now;
+	if (day != NULL && has_price_of(l, &present))
+		l->day_price = day;
+	else if (has_price_of(l, l->label != NULL ? listed : &present))
+		l->catalog_amount = l->amount;
+	else if (l->label != NULL && l->amount > least(now, l->catalog_amount) &&
+		 l->amount < most(now, l->catalog_amount))
+		l->day_price = day; /* the scale has an earlier one */
+	else
+		l->is_price_changed = true;
+}
+
 static enum code fill_line(const struct till_context *t, struct sale_line *l,
 			   struct till_facts *facts)
 {
-	const struct article *row;
 	struct article article;
-	enum code c;
+	const struct article *row = &article;
+	enum code c = CODE_OK;
 
 	if (l->sku == NULL || !money_is_amount(l->qty_milli, 1) || l->amount > AMOUNT_MAX)
 		return CODE_BAD_VALUE;
-	c = find_on_sale(t, l->sku, l->is_off_sale_here, &row, facts);
+	facts->article.sku = l->sku;
+	if (!store_prices_find_local(t, l->sku, &article))
+		c = find_on_sale(t, l->sku, l->is_off_sale_here, &row, facts);
 	if (c != CODE_OK)
 		return c;
 	article = article_on(row, t->today);
@@ -161,21 +206,14 @@ static enum code fill_line(const struct till_context *t, struct sale_line *l,
 		return l->amount == ARTICLE_NO_AMOUNT ?
 			       refuse(facts, CODE_MISSING_FIELD, ARTICLE_NO_PRICE) :
 			       CODE_OK;
-	/* A price has at most 9 digits, so the result fits. */
-	l->catalog_amount = mul_div_half_up(article.price, l->qty_milli, SOLD_PIECE);
-	l->has_catalog_amount = true;
-	if (l->amount == ARTICLE_NO_AMOUNT)
-		l->amount = l->catalog_amount;
-	else if (l->label != NULL &&
-		 scale_label_is_rounding(&article, l->amount - l->catalog_amount))
-		l->catalog_amount = l->amount;
-	return l->catalog_amount <= AMOUNT_MAX ? CODE_OK : CODE_BAD_VALUE;
+	price_line(t, &article, l);
+	return most(l->amount, l->catalog_amount) <= AMOUNT_MAX ? CODE_OK : CODE_BAD_VALUE;
 }
 
 static enum code fill_from_label(const struct till_context *t, struct sale_line *l,
 				 struct till_facts *facts)
 {
-	enum article_refusal why = scale_label_read(t->catalog, t->store, t->today, l);
+	enum article_refusal why = scale_label_read(t, l);
 
 	if (why == ARTICLE_NOT_REFUSED)
 		return fill_line(t, l, facts);
@@ -238,11 +276,6 @@ static enum code mark_line(const struct till_context *t, struct sale_line *l,
 	return CODE_OK;
 }
 
-static bool changes_price(const struct sale_line *l)
-{
-	return l->has_catalog_amount && l->amount != l->catalog_amount;
-}
-
 enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,
 			    struct arena *a, struct sale_command *ret, struct till_facts *facts)
 {
@@ -282,7 +315,7 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 	for (size_t i = 0; i < cmd->n_lines; i++) {
 		struct sale_line *l = &lines[i];
 
-		if (changes_price(l) && !cmd->may_change_price) {
+		if (l->is_price_changed && !cmd->may_change_price) {
 			facts->article.line = i;
 			facts->article.sku = l->sku;
 			return refuse(facts, CODE_APPROVAL_REQUIRED, ARTICLE_PRICE_CHANGED);

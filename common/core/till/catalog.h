@@ -23,6 +23,7 @@
 #define CATALOG_MAX_ROWS 20000
 #define ARTICLE_NO_AMOUNT (-1)
 #define CATALOG_MAX_SCALE_CODES 8
+#define CATALOG_MAX_DAY_PRICES 50 /* categories */
 #define SCALE_CODE_MAX_DIGITS 24
 
 struct article { /* a text that the row lacks is NULL */
@@ -46,6 +47,12 @@ struct article { /* a text that the row lacks is NULL */
 	int line; /* in its file */
 };
 
+/* CG7 The percentages of the catalog's price between which a store may set a day price. */
+struct day_price_bounds {
+	char category[68];
+	int32_t min_percent, max_percent;
+};
+
 struct catalog {
 	size_t n; /* 0: there is no file, and so the one article "item", which has no price */
 	const struct article *rows; /* in the file's order */
@@ -53,6 +60,9 @@ struct catalog {
 	bool has_stocked, has_services, has_next_prices; /* of some row */
 	int64_t cash_unit; /* in fen: 1, 10 or 100 */
 	int64_t free_off; /* the largest order discount that needs no right, in fen */
+	size_t n_day_prices;
+	struct day_price_bounds day_prices[CATALOG_MAX_DAY_PRICES];
+	int64_t local_price_max; /* in fen; 0: stores have no local articles */
 	const char *footer; /* or NULL */
 	size_t n_scale_codes;
 	char scale_codes[CATALOG_MAX_SCALE_CODES][SCALE_CODE_MAX_DIGITS + 1]; /* see scale_label.h */
@@ -79,14 +89,17 @@ const struct article *catalog_find(const struct catalog *c, const char *store, c
 const struct article *catalog_find_code(const struct catalog *c, const char *store,
 					const char *code);
 
+/* Whether any store's row has a form of this normalized GTIN as its barcode or SKU. It reads all rows. */
+bool catalog_has_gtin(const struct catalog *c, const char *gtin);
+
 /* The store's next article in the file's order, or NULL after the last. *position is 0 at first. */
 const struct article *catalog_next(const struct catalog *c, const char *store, size_t *position);
 
-/* CT7 Make *ret the sale `cmd` with the amounts and categories of t->catalog; its lines are in the arena. A
- * line may have ARTICLE_NO_AMOUNT, and cmd->amount counts only without lines. A refusal sets facts->article:
- * CODE_NO_RULE for an article that is unknown or off sale, CODE_MISSING_FIELD if neither the line nor the
- * article has a price, and CODE_APPROVAL_REQUIRED for another amount without cmd->may_change_price.
- * A bad weight, label or option is CODE_BAD_VALUE.
+/* CT7 Make *ret the sale `cmd` with the amounts and categories of t->catalog and t->prices; its lines are
+ * in the arena. A line may have ARTICLE_NO_AMOUNT, and cmd->amount counts only without lines.
+ * A refusal sets facts->article: CODE_NO_RULE for an article that is unknown or off sale, CODE_MISSING_FIELD if
+ * neither the line nor the article has a price, and CODE_APPROVAL_REQUIRED for another amount without
+ * cmd->may_change_price. A bad weight, label or option is CODE_BAD_VALUE.
  *
  * Without cmd->is_by_catalog, only lines with a label are filled. The others are marked as weighed or as options. */
 enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,

@@ -11,6 +11,7 @@
 #include "common/core/till/included.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/sale_price.h"
+#include "common/core/till/store_prices.h"
 
 const struct tender *sale_body_tenders(const struct sale_command *cmd, size_t *ret_n)
 {
@@ -41,6 +42,16 @@ static int add_slip_lines(const Trib__V1__Sale *slip, struct arena *a, Trib__V1_
 	return 0;
 }
 
+static int add_day_price(const struct store_price *p, struct arena *a, Trib__V1__SaleLine *l)
+{
+	Trib__V1__DayPrice x = TRIB__V1__DAY_PRICE__INIT;
+
+	x.price = p->price;
+	x.set_by = p->set_by[0] != '\0' ? (char *)(uintptr_t)p->set_by : NULL;
+	l->day_price = arena_memdup(a, &x, sizeof(x));
+	return l->day_price != NULL ? 0 : ERR_FULL;
+}
+
 static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__Sale *body)
 {
 	if (cmd->slip != NULL)
@@ -66,6 +77,8 @@ static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__
 		l->has_min_price = from->min_price != 0;
 		l->has_catalog_amount = from->has_catalog_amount;
 		l->catalog_amount = from->catalog_amount;
+		if (from->day_price != NULL && add_day_price(from->day_price, a, l) < 0)
+			return ERR_FULL;
 		l->has_unit_grams = from->unit_grams != 0;
 		l->unit_grams = from->unit_grams;
 		l->has_is_option = l->is_option = from->is_option;

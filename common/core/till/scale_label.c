@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/sold.h"
 #include "common/core/pricing/share.h"
+#include "common/core/till/store_prices.h"
 
 #define MIN_DIGITS 8
 #define FIELD_MAX_DIGITS 8
@@ -105,33 +106,46 @@ static int64_t qty_of(const struct article *a, int64_t amount, int64_t grams, in
 	return is_priced ? mul_div_half_up(amount, SOLD_PIECE, a->price) : 0;
 }
 
-static enum article_refusal fill(const struct article *row, int32_t day, int64_t amount,
-				 int64_t grams, struct sale_line *l)
+/* The article at its day price. But if no number of pieces costs `amount` at that, the label is older. */
+static struct article at_price_of_label(const struct till_context *t, const struct article *row,
+					int64_t amount)
 {
-	const struct article priced = article_on(row, day), *a = &priced;
+	struct article a = article_on(row, t->today);
+	const struct store_price *day = store_prices_today(t, &a);
+
+	if (day != NULL && (a.unit_grams != 0 || amount % day->price == 0))
+		a.price = day->price;
+	return a;
+}
+
+static enum article_refusal fill(const struct till_context *t, const struct article *row,
+				 int64_t amount, int64_t grams, struct sale_line *l)
+{
+	const struct article priced = at_price_of_label(t, row, amount), *a = &priced;
 	int64_t qty = qty_of(a, amount, grams, l->qty_milli);
 	bool is_whole = l->qty_milli > 0 || amount <= 0 || a->price <= 0 || amount % a->price == 0;
 
+	l->sku = a->sku;
 	if (a->unit_grams == 0 && (grams != ARTICLE_NO_AMOUNT || !is_whole))
 		return ARTICLE_NOT_WEIGHED;
 	if (qty == 0 && grams == ARTICLE_NO_AMOUNT && a->price == ARTICLE_NO_AMOUNT)
 		return ARTICLE_NO_PRICE;
 	if (qty == 0)
 		return ARTICLE_NO_WEIGHT;
-	l->sku = a->sku;
+	l->is_weight_printed = grams != ARTICLE_NO_AMOUNT;
 	l->qty_milli = qty;
 	l->amount = amount > 0 ? amount : ARTICLE_NO_AMOUNT; /* a scale without a price prints 0 */
 	return ARTICLE_NOT_REFUSED;
 }
 
-enum article_refusal scale_label_read(const struct catalog *c, const char *store, int32_t day,
-				      struct sale_line *l)
+enum article_refusal scale_label_read(const struct till_context *t, struct sale_line *l)
 {
-	const struct article *a = catalog_find_code(c, store, l->label);
+	const struct catalog *c = t->catalog;
+	const struct article *a = catalog_find_code(c, t->store, l->label);
 	enum article_refusal why = ARTICLE_LABEL_FORMAT;
 
 	if (a != NULL)
-		return fill(a, day, ARTICLE_NO_AMOUNT, ARTICLE_NO_AMOUNT, l);
+		return fill(t, a, ARTICLE_NO_AMOUNT, ARTICLE_NO_AMOUNT, l);
 	for (size_t i = 0; c != NULL && i < c->n_scale_codes; i++) {
 		const char *pattern = c->scale_codes[i];
 
@@ -139,13 +153,22 @@ enum article_refusal scale_label_read(const struct catalog *c, const char *store
 			continue;
 		if (strchr(pattern, 'C') != NULL && !has_right_check_digit(l->label))
 			return ARTICLE_LABEL_CHECK_DIGIT;
-		a = article_of(c, store, l->label, field_of(pattern, 'I'));
+		a = article_of(c, t->store, l->label, field_of(pattern, 'I'));
 		if (a != NULL)
-			return fill(a, day, number_of(l->label, field_of(pattern, 'A')),
+			return fill(t, a, number_of(l->label, field_of(pattern, 'A')),
 				    number_of(l->label, field_of(pattern, 'W')), l);
 		why = ARTICLE_LABEL_UNKNOWN;
 	}
 	return why;
+}
+
+bool scale_label_fits(const struct catalog *c, const char *code)
+{
+	for (size_t i = 0; i < c->n_scale_codes; i++) {
+		if (fits(c->scale_codes[i], code))
+			return true;
+	}
+	return false;
 }
 
 bool scale_label_is_rounding(const struct article *a, int64_t difference)

@@ -16,12 +16,14 @@
 bool scale_label_is_pattern(const char *pattern);
 
 /* Set the line's SKU, quantity and amount from l->label, or return why not. The amount is ARTICLE_NO_AMOUNT if the
- * label has none. A code that an article has as a whole means one piece of it. `c` may be NULL.
+ * label has none. A code that an article has as a whole means one piece of it. The SKU is set as soon as
+ * the article is known, also with a refusal.
  *
- * If the label has only an amount, a quantity above 0 stays. Otherwise it follows from the price on that
- * calendar day. */
-enum article_refusal scale_label_read(const struct catalog *c, const char *store, int32_t day,
-				      struct sale_line *l);
+ * If the label has only an amount, a quantity above 0 stays. Otherwise it follows from the present price. */
+enum article_refusal scale_label_read(const struct till_context *t, struct sale_line *l);
+
+/* Whether the code has the length and the fixed digits of one of the catalog's patterns. */
+bool scale_label_fits(const struct catalog *c, const char *code);
 
 /* Whether a label's amount may differ by so many fen from the catalog's, although the scale has the same price.
  * That is the price of one gram, rounded up. */

@@ -6,6 +6,7 @@
 #include "common/core/till/catalog.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
+#include "common/core/till/store_prices.h"
 
 #define NAME_MAX_BYTES 200
 #define FRAMING_BYTES 12 /* a name's tags and lengths */
@@ -31,7 +32,10 @@ static Trib__V1__Name *make_name(struct naming *x, const char *zh, const char *e
 static Trib__V1__Name *name_article(struct naming *x, const struct till_context *t, const char *sku)
 {
 	const struct article *article = catalog_find(t->catalog, t->store, sku);
+	struct article local;
 
+	if (article == NULL && store_prices_find_local(t, sku, &local))
+		article = &local;
 	return article != NULL ? make_name(x, article->name, article->name_en) : NULL;
 }
 

@@ -49,6 +49,8 @@
 
 struct catalog;
 struct included_article;
+struct store_price;
+struct store_prices;
 
 /* Where and when an operation happens, and by which rules. */
 struct till_context {
@@ -66,6 +68,7 @@ struct till_context {
 	 * promotions or conditions; `rules` then says all. */
 	const struct rule_book *book;
 	const struct catalog *catalog; /* of the same set; NULL: it has none, or this is HQ */
+	const struct store_prices *prices; /* the store's own; NULL: it has none */
 	const struct budget_uses *budgets; /* NULL: no budget is checked, as when HQ prices again */
 	uint32_t entry_format; /* the highest that HQ books: see ENTRY_FORMAT */
 	bool forbids_top_ups; /* the store's settings do */
@@ -87,8 +90,11 @@ struct sale_line {
 	int64_t amount;
 	int64_t min_price; /* of one piece */
 	bool is_off_sale_here; /* the store has taken it off sale; only for catalog_fill_sale() */
-	bool has_catalog_amount; /* catalog_fill_sale() sets these two */
+	bool has_catalog_amount; /* catalog_fill_sale() sets these five */
 	int64_t catalog_amount;
+	const struct store_price *day_price; /* at which it is sold; or NULL */
+	bool is_price_changed; /* that needs a right */
+	bool is_weight_printed; /* on its label */
 	struct staff_credit credit; /* without an employee: the sale's */
 	const char *label; /* a scale's, in place of the SKU, the quantity and the amount; or NULL */
 	const char *for_sku; /* of an option whose drink is in another order; or NULL */
@@ -276,6 +282,15 @@ enum article_refusal {
 	ARTICLE_OTHER_POINTS,
 	ARTICLE_NOT_STOCKED,
 	ARTICLE_OFF_SALE_AT_HQ, /* so the store cannot put it on sale */
+	ARTICLE_PRICE_BY_MANAGER, /* CODE_FORBIDDEN */
+	ARTICLE_NO_DAY_PRICE,
+	ARTICLE_DAY_PRICE_BOUNDS,
+	ARTICLE_NO_LOCAL, /* the rules allow no local articles */
+	ARTICLE_LOCAL_PRICE,
+	ARTICLE_LOCAL_CODE, /* it is no GTIN */
+	ARTICLE_LOCAL_LABEL,
+	ARTICLE_LOCAL_LISTED,
+	ARTICLE_TOO_MANY_PRICES,
 	ARTICLE_STOCK_FINAL, /* a record of stock cannot be cancelled */
 };
 

@@ -2,11 +2,13 @@
 
 #include <malloc.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/stock.h"
 #include "common/core/till/scale_label.h"
 #include "common/io/rules/catalog_rows.h"
 #include "common/io/rules/rules_compile.h"
@@ -31,6 +33,30 @@ static void read_scale_codes(struct body_scope *counter, struct catalog *c)
 	}
 }
 
+static void read_day_prices(struct body_scope *counter, struct catalog *c)
+{
+	static const struct body_text text = { 1, 64, BODY_ANY };
+	struct body_scope list, item;
+	size_t n =
+		body_array(counter, "day_prices", BODY_OPTIONAL, 0, CATALOG_MAX_DAY_PRICES, &list);
+
+	for (size_t i = 0; i < n && body_item(&list, i, &item); i++) {
+		struct day_price_bounds *b = &c->day_prices[c->n_day_prices++];
+		const char *category = body_text(&item, "category", BODY_REQUIRED, &text);
+
+		snprintf(b->category, sizeof(b->category), "%s", category != NULL ? category : "");
+		b->min_percent =
+			(int32_t)body_int(&item, "min_percent", BODY_REQUIRED, 1, 100, 100);
+		b->max_percent =
+			(int32_t)body_int(&item, "max_percent", BODY_REQUIRED, 100, 500, 100);
+		for (const struct day_price_bounds *other = c->day_prices; other < b; other++) {
+			if (strcmp(other->category, b->category) == 0)
+				compile_fail(&item, "category", "is listed twice");
+		}
+		body_end(&item);
+	}
+}
+
 static int read_settings(struct body_scope *counter, struct catalog_owned *o)
 {
 	static const struct body_text file_text = { 1, 100, BODY_ANY },
@@ -45,6 +71,9 @@ static int read_settings(struct body_scope *counter, struct catalog_owned *o)
 		compile_fail(counter, "catalog", "must be the name of a file in the same folder");
 	o->catalog.cash_unit = unit;
 	o->catalog.free_off = body_int(counter, "free_off", BODY_OPTIONAL, 0, SALE_SUM_MAX, 0);
+	o->catalog.local_price_max =
+		body_int(counter, "local_price_max", BODY_OPTIONAL, 0, STOCK_PRICE_MAX, 0);
+	read_day_prices(counter, &o->catalog);
 	read_scale_codes(counter, &o->catalog);
 	body_end(counter);
 	if (footer != NULL && *footer != '\0' &&
@@ -70,6 +99,10 @@ static void hash(struct catalog_owned *o)
 	crypto_generichash_update(&state, &unit, 1);
 	crypto_generichash_update(&state, (const uint8_t *)o->catalog.scale_codes,
 				  sizeof(o->catalog.scale_codes));
+	crypto_generichash_update(&state, (const uint8_t *)o->catalog.day_prices,
+				  sizeof(o->catalog.day_prices));
+	crypto_generichash_update(&state, (const uint8_t *)&o->catalog.local_price_max,
+				  sizeof(o->catalog.local_price_max));
 	crypto_generichash_final(&state, o->catalog.hash, sizeof(o->catalog.hash));
 }
 

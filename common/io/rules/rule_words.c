@@ -156,6 +156,7 @@ static const struct {
 	{ "has a NUL byte", "含有 NUL 字节" },
 	/* of the catalog */
 	{ "an option cannot be sold by weight", "做法或加料不能按重量销售" },
+	{ "is listed twice", "重复" },
 	{ "must be patterns such as 21IIIIIAAAAAC: digits, I for the article, "
 	  "A for fen or W for grams, X for a digit to ignore, and C or X at the end",
 	  "须写成 21IIIIIAAAAAC 的形式：数字开头，I 为货号，A 为金额（分），W 为重量（克），X 为忽略的一位，末位为校验位 C 或 X" },

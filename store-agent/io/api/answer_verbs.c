@@ -188,6 +188,10 @@ void answer_of_stock(struct store *s, const struct agent_append *x, struct json_
 		writer_key_string(w, "sku", b->lines[i]->sku);
 		if (b->lines[i]->has_qty_milli)
 			writer_key_int(w, "qty", b->lines[i]->qty_milli);
+		if (b->lines[i]->has_price)
+			writer_key_int(w, "price", b->lines[i]->price);
+		if (b->lines[i]->name != NULL)
+			writer_key_string(w, "name", b->lines[i]->name);
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]");

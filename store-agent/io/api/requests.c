@@ -19,6 +19,7 @@
 #include "common/io/pin.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_queue.h"
+#include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink.h"
 
@@ -176,6 +177,14 @@ static void load_budgets(struct store *s, const struct agent_command *c)
 				     agent_entry_day(a, wall_ms, c->utc_offset_min));
 }
 
+static struct store_prices load_prices(struct store *s, const struct agent_command *c)
+{
+	int64_t wall_ms = agent_time_ms(s->agent, c->wall_ms, s->agent->now_ms);
+
+	return journal_read_prices(s->journal,
+				   agent_entry_day(s->agent, wall_ms, c->utc_offset_min));
+}
+
 static void load_included(struct store *s, const struct agent_command *c, struct account *account)
 {
 	static struct included_list list;
@@ -227,6 +236,8 @@ void requests_load(struct store *s, const struct agent_command *c)
 		members_load_birthday(s, l->core.account);
 	if (c->verb == AGENT_VERB_SALE)
 		load_budgets(s, c);
+	if ((c->verb == AGENT_VERB_SALE && c->sale.n_lines > 0) || c->verb == AGENT_VERB_STOCK)
+		l->core.prices = load_prices(s, c);
 	if (c->verb == AGENT_VERB_SALE && c->sale.n_lines > 0 && l->core.has_account)
 		load_included(s, c, l->core.account);
 	if (l->core.has_account && l->core.receipt != NULL &&

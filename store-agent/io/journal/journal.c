@@ -429,6 +429,7 @@ void journal_close(struct journal *j)
 		sqlite3_finalize(j->statements[i]);
 	sqlite3_close(j->db);
 	end_file_close(&j->end_file);
+	free(j->prices);
 	free(j->memory);
 	free(j);
 }

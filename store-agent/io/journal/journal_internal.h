@@ -336,6 +336,12 @@
 			"VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE "                               \
 			"SET ref = ?2, is_off_sale = ?3 WHERE ref < ?2")                           \
 	X(OFF_SALE_GET, "SELECT 1 FROM off_sale WHERE sku = ?1 AND is_off_sale")                   \
+	X(PRICE_PUT, "INSERT INTO store_price (sku, ref, price, day, name, set_by) "               \
+		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT DO UPDATE "                      \
+		     "SET ref = ?2, price = ?3, day = ?4, name = ?5, set_by = ?6 WHERE ref < ?2")  \
+	X(PRICE_ALL,                                                                               \
+	  "SELECT sku, name, set_by, day, price FROM store_price "                                 \
+	  "WHERE day > ?1 - ?2 AND (day = ?1 OR name NOT NULL) AND price > 0 ORDER BY +sku")       \
 	X(HISTORY_INCARNATIONS,                                                                    \
 	  "SELECT incarnation, indexed_seq, fence_seq, fence_head FROM history_incarnation")       \
 	X(HISTORY_INDEXED,                                                                         \
@@ -543,6 +549,8 @@ struct journal {
 	struct journal_loss loss;
 	struct account account; /* of the last load */
 	struct journal_loaded loaded;
+	struct store_price *prices; /* of journal_read_prices(); owned */
+	size_t max_prices;
 	struct lot_record lots[ENTRY_MAX_EFFECTS + 1]; /* of the loaded receipt */
 	bool is_card_new; /* the loaded account is known, but its card is not stored yet */
 	uint8_t named[ACCOUNT_ID_BYTES]; /* for agent_loaded.named */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/stock.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 #define OFF_SALE_REV "off_sale_rev"
@@ -34,7 +35,7 @@ static bool is_sound(const struct journal *j, const Trib__V1__Entry *e, uint32_t
 	       entry_check(e, &why) == 0;
 }
 
-/* ---- off sale ---- */
+/* ---- off sale, and the store's own prices ---- */
 
 int64_t journal_off_sale_rev(struct journal *j)
 {
@@ -52,17 +53,62 @@ bool journal_is_off_sale(struct journal *j, const char *sku)
 	return is;
 }
 
+static void copy_text(char *to, size_t size, sqlite3_stmt *st, int column)
+{
+	const char *text = (const char *)sqlite3_column_text(st, column);
+
+	snprintf(to, size, "%s", text != NULL ? text : "");
+}
+
+struct store_prices journal_read_prices(struct journal *j, int32_t day)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_PRICE_ALL);
+	size_t n = 0;
+
+	journal_bind_int(st, 1, day);
+	journal_bind_int(st, 2, LOCAL_ARTICLE_DAYS);
+	while (journal_row(j, st)) {
+		struct store_price *p;
+
+		if (n == j->max_prices) {
+			j->max_prices = 2 * n + 16;
+			j->prices = xreallocarray(j->prices, j->max_prices, sizeof(*p));
+		}
+		p = &j->prices[n++];
+		copy_text(p->sku, sizeof(p->sku), st, 0);
+		copy_text(p->name, sizeof(p->name), st, 1);
+		copy_text(p->set_by, sizeof(p->set_by), st, 2);
+		p->day = sqlite3_column_int(st, 3);
+		p->price = sqlite3_column_int64(st, 4);
+	}
+	return (struct store_prices){ n, j->prices };
+}
+
+/* Whoever approves a price answers for it. */
+static void bind_price(sqlite3_stmt *st, const Trib__V1__Entry *e, const Trib__V1__StockLine *l)
+{
+	journal_bind_int(st, 3, l->price);
+	journal_bind_int(st, 4, e->business_day);
+	journal_bind_text(st, 5, l->name);
+	journal_bind_text(st, 6, e->approved_by != NULL ? e->approved_by : e->operator_);
+}
+
 int journal_put_off_sale(struct journal *j, const Trib__V1__Entry *e)
 {
 	if (e->body_case != TRIB__V1__ENTRY__BODY_STOCK ||
 	    stock_has_qty((enum stock_cause)e->stock->action))
 		return 0;
 	for (size_t i = 0; i < e->stock->n_lines; i++) {
-		sqlite3_stmt *st = journal_statement(j, JOURNAL_OFF_SALE_PUT);
+		sqlite3_stmt *st = journal_statement(
+			j, stock_is_of_prices(e) ? JOURNAL_PRICE_PUT : JOURNAL_OFF_SALE_PUT);
 
 		journal_bind_text(st, 1, e->stock->lines[i]->sku);
 		journal_bind_int(st, 2, (int64_t)history_ref(e->incarnation, e->seq));
-		journal_bind_int(st, 3, e->stock->action == TRIB__V1__STOCK_ACTION__STOCK_OFF_SALE);
+		if (stock_is_of_prices(e))
+			bind_price(st, e, e->stock->lines[i]);
+		else
+			journal_bind_int(
+				st, 3, e->stock->action == TRIB__V1__STOCK_ACTION__STOCK_OFF_SALE);
 		if (journal_write(j, st) < 0)
 			return ERR_FULL;
 	}

@@ -1,8 +1,9 @@
-/* Keeps the store's stock levels (CT10 of common/core/ledger/stock.h), and what it has taken off sale.
+/* Keeps the store's stock levels (CT10 of common/core/ledger/stock.h), what it has taken off sale, and its
+ * own prices.
  *
  * A sale writes no level. The levels are summed from the entries when somebody asks for them, from where the
  * last sum ended. Each incarnation is summed by itself, so a late entry only continues its own sum. What is off
- * sale is written with its entry, since the next sale depends on it. */
+ * sale and the prices are written with their entry, since the next sale depends on them. */
 #ifndef TRIB_STORE_JOURNAL_STOCK_H
 #define TRIB_STORE_JOURNAL_STOCK_H
 
@@ -43,7 +44,10 @@ struct journal_level journal_stock_level(struct journal *j, const struct journal
 /* Whether the store has taken the article off sale. sku may be NULL. */
 bool journal_is_off_sale(struct journal *j, const char *sku);
 
-/* A number that rises whenever that may have changed for any article. 0: none was ever off sale. */
+/* The store's own prices that may hold on this business day. They last until the next call. */
+struct store_prices journal_read_prices(struct journal *j, int32_t day);
+
+/* A number that rises whenever either may have changed for any article. 0: it never has. */
 int64_t journal_off_sale_rev(struct journal *j);
 
 #endif

@@ -557,6 +557,18 @@ CREATE TABLE off_sale (
   is_off_sale INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 
+-- store_price: the last entry that set or ended the store's own price of an SKU (store_prices.h). ref and
+-- off_sale_rev are as above. price is 0 if it has ended. Only a local article has a name.
+CREATE TABLE store_price (
+  sku TEXT PRIMARY KEY,
+  ref INTEGER NOT NULL,
+  price INTEGER NOT NULL,
+  day INTEGER NOT NULL,
+  name TEXT,
+  set_by TEXT
+) STRICT, WITHOUT ROWID;
+CREATE INDEX store_price_by_day ON store_price (day);
+
 -- ---- availability ----
 
 -- queued_order: as struct queued_order; sale is a packed Sale, and amount its payable. The row of an order that is

@@ -128,8 +128,41 @@ static void put_scale_codes(const struct catalog *c, struct json_writer *w)
 	writer_raw(w, "]");
 }
 
+static void put_prices(const struct till_context *t, const struct article *a, struct json_writer *w)
+{
+	const struct store_price *day = store_prices_today(t, a);
+	struct price_range range;
+
+	writer_key_int(w, "price", day != NULL ? day->price : a->price);
+	if (day != NULL)
+		writer_key_int(w, "catalog_price", a->price);
+	if (!store_prices_range(t->catalog, a, &range))
+		return;
+	writer_key_int(w, "day_price_min", range.min);
+	writer_key_int(w, "day_price_max", range.max);
+}
+
+static void put_local_articles(const struct till_context *t, struct json_writer *w)
+{
+	for (size_t i = 0; i < t->prices->n; i++) {
+		const struct store_price *p = &t->prices->rows[i];
+		struct article a;
+
+		if (!store_prices_find_local(t, p->sku, &a))
+			continue;
+		writer_comma(w);
+		writer_raw(w, "{");
+		writer_key_string(w, "sku", a.sku);
+		writer_key_string(w, "name", a.name);
+		writer_key_int(w, "price", a.price);
+		writer_key_day(w, "local_until", p->day + LOCAL_ARTICLE_DAYS - 1);
+		writer_raw(w, "}");
+	}
+}
+
 /* What an article costs the chain is left out: every cashier can read the answer. */
-static void put_article(const struct article *a, bool is_off_sale_here, struct json_writer *w)
+static void put_article(const struct till_context *t, const struct article *a,
+			bool is_off_sale_here, struct json_writer *w)
 {
 	writer_comma(w);
 	writer_raw(w, "{");
@@ -140,7 +173,7 @@ static void put_article(const struct article *a, bool is_off_sale_here, struct j
 	if (a->category != NULL)
 		writer_key_string(w, "category", a->category);
 	if (a->price != ARTICLE_NO_AMOUNT)
-		writer_key_int(w, "price", a->price);
+		put_prices(t, a, w);
 	if (a->barcodes != NULL)
 		put_list("barcodes", a->barcodes, " ", w);
 	if (a->unit != NULL)
@@ -178,6 +211,8 @@ static void put_counter(struct store *s, const struct till_context *t, struct js
 		writer_key_string(w, "footer", c->footer);
 	if (c != NULL && c->n_scale_codes > 0)
 		put_scale_codes(c, w);
+	if (c != NULL && c->local_price_max > 0)
+		writer_key_int(w, "local_price_max", c->local_price_max);
 	writer_key(w, "names");
 	writer_raw(w, c != NULL ? c->names : "{}");
 	writer_key(w, "articles");
@@ -185,8 +220,10 @@ static void put_counter(struct store *s, const struct till_context *t, struct js
 	while ((a = catalog_next(c, t->store, &position)) != NULL) {
 		const struct article priced = article_on(a, t->today);
 
-		put_article(&priced, may_be_off_sale && journal_is_off_sale(s->journal, a->sku), w);
+		put_article(t, &priced, may_be_off_sale && journal_is_off_sale(s->journal, a->sku),
+			    w);
 	}
+	put_local_articles(t, w);
 	writer_raw(w, "]");
 }
 
@@ -195,7 +232,8 @@ static void put_counter(struct store *s, const struct till_context *t, struct js
 static void make_tag(struct store *s, const struct till_context *t, const struct json_writer *w,
 		     char ret[TAG_BYTES])
 {
-	const int64_t off_sale[] = { s->agent->id.incarnation, journal_off_sale_rev(s->journal) };
+	const int64_t off_sale[] = { s->agent->id.incarnation, journal_off_sale_rev(s->journal),
+				     t->business_day };
 	crypto_generichash_state state;
 	uint8_t hash[TAG_HASH_BYTES];
 
@@ -222,16 +260,19 @@ void handle_catalog(struct call *call)
 	struct json_writer w = { 0 }; /* the shared one would keep megabytes */
 	char tag[TAG_BYTES];
 	int64_t now = store_time_ms(s);
-	const struct till_context t = { .wall_ms = now,
-					.today = time_zone_day(now),
-					.utc_offset_min = time_zone_offset_min(now),
-					.store = s->agent->id.store,
-					.region = s->agent->region,
-					.rules = agent_rules_at(s->agent, now),
-					.book = agent_book_at(s->agent, now),
-					.catalog = call->who.is_for_online ?
-							   NULL :
-							   agent_catalog_at(s->agent, now) };
+	struct store_prices prices;
+	const struct till_context t = {
+		.wall_ms = now,
+		.business_day = agent_entry_day(s->agent, now, time_zone_offset_min(now)),
+		.prices = &prices,
+		.today = time_zone_day(now),
+		.utc_offset_min = time_zone_offset_min(now),
+		.store = s->agent->id.store,
+		.region = s->agent->region,
+		.rules = agent_rules_at(s->agent, now),
+		.book = agent_book_at(s->agent, now),
+		.catalog = call->who.is_for_online ? NULL : agent_catalog_at(s->agent, now)
+	};
 
 	turn_end(s); /* what is off sale must be on disk, or its ETag could come again */
 	writer_raw(&w, "{");
@@ -246,6 +287,7 @@ void handle_catalog(struct call *call)
 		http_reply_take(call->http, 304, w.data, 0);
 		return;
 	}
+	prices = journal_read_prices(s->journal, t.business_day);
 	put_counter(s, &t, &w);
 	writer_raw(&w, "}");
 	http_reply_take(call->http, 200, w.data, w.len);

@@ -8,7 +8,6 @@
 #include "common/core/till/catalog.h"
 #include "common/core/till/package.h"
 #include "common/core/till/scale_label.h"
-#include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
@@ -23,11 +22,11 @@ const char *const sale_tender_words[] = { "stored_value", "cash",     "bank_card
 /* The core reads the label too, and refuses a bad one. So a repeat gets its answer under any catalog. */
 static bool is_off_sale_here(struct store *s, struct sale_line l)
 {
-	int64_t now = store_time_ms(s);
+	const struct till_context t = { .catalog = agent_catalog_at(s->agent, store_time_ms(s)),
+					.store = s->agent->id.store };
 
-	if (l.label != NULL && scale_label_read(agent_catalog_at(s->agent, now), s->agent->id.store,
-						time_zone_day(now), &l) != ARTICLE_NOT_REFUSED)
-		return false;
+	if (l.label != NULL)
+		(void)scale_label_read(&t, &l);
 	return journal_is_off_sale(s->journal, l.sku);
 }
 

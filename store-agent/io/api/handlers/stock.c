@@ -1,5 +1,5 @@
-/* /v1/stock: shows the levels, and records deliveries, counts, write-offs and what is off sale; routes.c
- * calls it. */
+/* /v1/stock: shows the levels, and records deliveries, counts, write-offs, what is off sale, and the
+ * store's own prices; routes.c calls it. */
 #include <string.h>
 
 #include "common/core/ledger/stock.h"
@@ -162,6 +162,16 @@ static void read_number(struct command_reader *r)
 	c->order_no = r->order_name;
 }
 
+static void read_price(struct body_scope *item, Trib__V1__StockLine *l)
+{
+	static const struct body_text name = { 1, STOCK_NAME_MAX, BODY_ANY };
+
+	l->name = borrow(body_text(item, "name", BODY_OPTIONAL, &name));
+	l->price = body_int(item, "price", l->name != NULL ? BODY_REQUIRED : BODY_OPTIONAL, 1,
+			    STOCK_PRICE_MAX, 0);
+	l->has_price = l->price > 0;
+}
+
 static void read_line(struct body_scope *item, Trib__V1__Stock *b, Trib__V1__StockLine *l)
 {
 	static const struct body_text sku = { 1, STOCK_SKU_MAX, BODY_ANY };
@@ -173,6 +183,8 @@ static void read_line(struct body_scope *item, Trib__V1__Stock *b, Trib__V1__Sto
 	if (l->has_qty_milli)
 		l->qty_milli = body_int(item, "qty", BODY_REQUIRED, cause == STOCK_COUNT ? 0 : 1,
 					STOCK_QTY_MAX, 0);
+	if (cause == STOCK_PRICE)
+		read_price(item, l);
 	if (l->sku == NULL)
 		return;
 	for (size_t i = 0; i < b->n_lines; i++) {
@@ -197,6 +209,8 @@ static void read_lines(struct command_reader *r, struct stock_request *x)
 		fingerprint_init(&print, AGENT_VERB_STOCK);
 		fingerprint_text(&print, NULL, "sku", x->lines[i].sku, NULL);
 		fingerprint_int(&print, NULL, "qty", x->lines[i].qty_milli, 0);
+		fingerprint_int(&print, NULL, "price", x->lines[i].price, 0);
+		fingerprint_text(&print, NULL, "name", x->lines[i].name, NULL);
 		fingerprint_array_add(&prints, &print);
 		body_end(&item);
 	}
@@ -207,7 +221,7 @@ void handle_stock(struct call *call)
 {
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
 	struct command_reader *r = command_begin(call, AGENT_VERB_STOCK, answer_of_stock);
-	const char *actions[STOCK_ON_SALE + 1] = { NULL };
+	const char *actions[STOCK_PRICE + 1] = { NULL };
 	struct stock_request *x = xmalloc(sizeof(*x));
 	int action;
 
@@ -215,7 +229,7 @@ void handle_stock(struct call *call)
 	r->command.stock = &x->body;
 	trib__v1__stock__init(&x->body);
 	read_number(r);
-	for (int i = STOCK_DELIVERY; i <= STOCK_ON_SALE; i++)
+	for (int i = STOCK_DELIVERY; i <= STOCK_PRICE; i++)
 		actions[i - 1] = stock_cause_name((enum stock_cause)i);
 	action = 1 + body_word(&r->body.top, "action", BODY_REQUIRED, actions);
 	x->body.action = (Trib__V1__StockAction)action;
