@@ -120,7 +120,7 @@ DECLARE
 		SELECT (
 			store, day, n1, to_timestamp(n2 / 1000.0),
 			CASE n3 WHEN 2 THEN 0 ELSE n4 END, CASE n3 WHEN 2 THEN n4 END, substr(item, 25),
-			('{delivery,count,write_off,off_sale,on_sale,sale,redemption,return}'::text[])[n3],
+			('{delivery,count,write_off,off_sale,on_sale,price,sale,redemption,return}'::text[])[n3],
 			nullif(n5, 0)
 		)::trib.stock_movement
 		FROM unnest(added)
@@ -143,6 +143,24 @@ BEGIN
 
 	PERFORM trib.add_movements(ARRAY(SELECT m FROM unnest(moved) m WHERE m.action <> 'count'));
 	PERFORM trib.add_movements(trib.with_changes(ARRAY(SELECT m FROM unnest(moved) m WHERE m.action = 'count')));
+END
+$$;
+
+-- Returns the parts of an item of the topic `local_article`.
+CREATE OR REPLACE FUNCTION trib.read_local_article(item text) RETURNS TABLE (sku text, name text)
+LANGUAGE sql IMMUTABLE AS $$
+	SELECT split_part(substr(item, 25), ' ', 1), substr(item, strpos(item, ' ') + 1)
+$$;
+
+-- Lets the reports name the local articles (CG10) of these rows, until the catalog names them: see report_rows.h.
+CREATE OR REPLACE FUNCTION trib.name_local_articles(added trib.report_row[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM trib.save_display_names(0, jsonb_agg(
+		jsonb_build_object('kind', 'article', 'id', a.sku, 'name', a.name) ORDER BY n1 DESC
+	))
+	FROM unnest(added), trib.read_local_article(item) a
+	WHERE topic = 'local_article' AND n2 > 0
+	HAVING count(*) > 0;
 END
 $$;
 

@@ -194,8 +194,9 @@ LANGUAGE sql IMMUTABLE AS $$
 	WHERE (p.store >= 0 OR $1 NOT IN ('cashier', 'undone', 'top_up_cancel', 'price_change', 'budget'))
 		AND (p.period = 'day' OR $1 NOT IN ('undone', 'top_up_cancel', 'price_change')
 			AND $3 < trib.months_end($1, p.store, $4))
-		AND (p.store >= 0 AND p.period = 'day'
-			OR $1 NOT IN ('top_up_time', 'reward', 'manual_off', 'queued_unpaid'))
+		AND (p.store >= 0 AND p.period = 'day' OR $1 NOT IN (
+			'top_up_time', 'reward', 'manual_off', 'queued_unpaid', 'day_price', 'local_article'
+		))
 $$;
 
 -- Adds the rows without an account to trib.report_sum.
@@ -630,6 +631,7 @@ BEGIN
 			unnest(trib.kin(root)) account
 	);
 	PERFORM trib.add_stock(added);
+	PERFORM trib.name_local_articles(added);
 	PERFORM trib.add_visits(of_accounts);
 	PERFORM trib.add_categories(of_accounts);
 	PERFORM trib.save_members(trib.accounts_at(positions));

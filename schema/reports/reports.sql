@@ -779,6 +779,44 @@ LANGUAGE sql STABLE AS $$
 	WHERE c.n <= most
 $$;
 
+-- Returns what was sold at day prices (CG8), as JSON: the sums, and a row for each price, the largest markdowns first.
+-- report_rows.h explains the item. OFFSET 0 makes the planner look up one store's rows by index.
+CREATE OR REPLACE FUNCTION trib.day_price_list(r trib.report_request, most integer) RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+	WITH sold AS MATERIALIZED (
+		SELECT d.*, row_number() OVER (ORDER BY d.n3 - d.n2, d.day DESC, d.store, d.item) AS n
+		FROM unnest(r.stores) o(store)
+		CROSS JOIN LATERAL (
+			SELECT *
+			FROM trib.report_sum d
+			WHERE d.topic = 'day_price' AND d.period = 'day' AND d.store = o.store
+				AND d.day BETWEEN r.from_day AND r.to_day
+			OFFSET 0
+		) d
+	),
+	listed AS (
+		SELECT coalesce(jsonb_agg(jsonb_build_object(
+			'day', d.day, 'store', s.code, 'sku', x.sku, 'sku_name', trib.sold_name(x.sku),
+			'price', left(d.item, 9)::bigint, 'qty', d.n5, 'catalog_amount', d.n2, 'amount', d.n3,
+			'difference', d.n3 - d.n2, 'set_by', x.set_by, 'setter_name', trib.staff_name(d.store, x.set_by)
+		) ORDER BY d.n), '[]') AS items
+		FROM sold d
+		JOIN trib.store s ON s.store = d.store
+		CROSS JOIN LATERAL (
+			SELECT convert_from(substr(texts, 1, sku_bytes), 'UTF8'),
+				nullif(convert_from(substr(texts, sku_bytes + 1), 'UTF8'), '')
+			FROM convert_to(substr(d.item, 12), 'UTF8') texts,
+				CAST(substr(d.item, 10, 2) AS integer) sku_bytes
+		) x(sku, set_by)
+		WHERE d.n <= most
+	)
+	SELECT jsonb_build_object(
+		'items', (SELECT items FROM listed), 'item_count', count(*), 'catalog_amount', coalesce(sum(n2), 0),
+		'amount', coalesce(sum(n3), 0), 'difference', coalesce(sum(n3 - n2), 0)
+	)
+	FROM sold
+$$;
+
 CREATE OR REPLACE FUNCTION trib.loss_prevention_report(r trib.report_request)
 RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
 LANGUAGE sql STABLE AS $$
@@ -1063,6 +1101,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 		WHEN 'loss-prevention'
 			THEN trib.loss_list(r.from_day, r.to_day, r.stores, most, sees_accounts) - 'hit_count'
 				|| jsonb_build_object('order_discounts', trib.order_discount_list(r, most))
+				|| jsonb_build_object('day_prices', trib.day_price_list(r, most))
 		WHEN 'price-changes' THEN jsonb_build_object('price_changes', trib.price_change_list(r, most))
 		WHEN 'promotions' THEN jsonb_build_object('campaigns', trib.campaign_costs(r))
 		ELSE '{}'

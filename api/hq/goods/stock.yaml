@@ -111,8 +111,49 @@ paths:
         4XX: {$ref: '#/components/responses/Refused'}
         5XX: {$ref: '#/components/responses/Failed'}
 
+  /v1/local-articles:
+    get:
+      operationId: listLocalArticles
+      tags: [Reports]
+      summary: List the local articles that stores have added in the last 30 days, the oldest first
+      description: >-
+        It leaves out those that their stores have removed, and those whose barcode is an SKU of the catalog. It has at
+        most the newest 5,000.
+      x-rights: [stores]
+      x-flags: [regional, costly, summed]
+      x-handler: call_find_local_articles
+      x-arguments: {from: null, to: null}
+      parameters:
+        - {$ref: '#/components/parameters/reportStore'}
+        - {$ref: '#/components/parameters/reportRegion'}
+      responses:
+        '200':
+          description: The answer.
+          content: {application/json: {schema: {$ref: '#/components/schemas/LocalArticles'}}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
 components:
   schemas:
+    LocalArticles:
+      type: object
+      required: [items, unsummed_count, coverage, as_of]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [sku, name, price, stores, day]
+            properties:
+              sku: {type: string, description: Its barcode.}
+              name: {type: string, description: 'As the last store has entered it, like the price.'}
+              price: {type: integer}
+              stores: {type: array, items: {type: string}}
+              day: {type: string, format: date, description: On which the first of these stores last entered it.}
+        unsummed_count: {type: integer, description: Booked entries that the list still lacks.}
+        coverage: {$ref: '#/components/schemas/Coverage'}
+        as_of: {type: string, format: date-time}
+
     StockLevel:
       type: object
       required: [store, sku, name, name_en, category, level, cost, value, counted_at, is_off_sale, needs_count]

@@ -765,7 +765,7 @@ components:
     LossPreventionReport:
       type: object
       required: [from, to, by, previous_from, previous_to, total, previous, groups, group_count, hits, unsummed_count,
-        order_discounts, quarantined_count, coverage, as_of]
+        order_discounts, day_prices, quarantined_count, coverage, as_of]
       properties:
         from: {type: string, format: date}
         to: {type: string, format: date}
@@ -815,6 +815,34 @@ components:
               manual_off: {type: integer}
               approved_off: {type: integer, description: The part of `manual_off` in sales that a colleague approved.}
               rounding: {type: integer}
+        day_prices:
+          type: object
+          description: What was sold at stores' day prices, before discounts. Refunds and cancels subtract nothing.
+          required: [items, item_count, catalog_amount, amount, difference]
+          properties:
+            items:
+              type: array
+              description: One for each price of a day, the largest markdown first, up to `limit`.
+              items:
+                type: object
+                required: [day, store, sku, sku_name, price, qty, catalog_amount, amount, difference, set_by,
+                  setter_name]
+                properties:
+                  day: {type: string, format: date}
+                  store: {type: string}
+                  sku: {type: string}
+                  sku_name: {oneOf: [{$ref: '#/components/schemas/Text'}, {type: 'null'}]}
+                  price: {type: integer, description: Of one piece or unit.}
+                  qty: {type: integer, description: In thousandths.}
+                  catalog_amount: {type: integer}
+                  amount: {type: integer}
+                  difference: {type: integer, description: Below 0 if it was sold for less.}
+                  set_by: {type: [string, 'null'], description: 'The employee, or the colleague who approved.'}
+                  setter_name: {type: [string, 'null']}
+            item_count: {type: integer, description: 'Also those beyond `limit`, as in the sums.'}
+            catalog_amount: {type: integer}
+            amount: {type: integer}
+            difference: {type: integer}
         unsummed_count: {type: integer, description: Booked entries that the figures still lack.}
         quarantined_count: {type: integer}
         coverage: {$ref: '#/components/schemas/Coverage'}

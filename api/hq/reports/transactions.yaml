@@ -307,6 +307,7 @@ components:
               included:
                 type: integer
                 description: 'Only in a sale: the pieces that a membership includes. They are in no amount.'
+              is_day_price: {const: true, description: '`shelf` follows from the store''s day price.'}
               catalog_amount:
                 type: integer
                 description: Only in a counter's sale. It differs from `shelf` after a price change.

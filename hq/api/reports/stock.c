@@ -1,4 +1,4 @@
-/* Admin API: lists and exports the stores' stock, and its movements. Called by gate.c.
+/* Admin API: lists and exports the stores' stock, its movements, and their local articles. Called by gate.c.
  *
  *   find the stores and days ──> read a page, or export */
 #include <string.h>
@@ -152,11 +152,28 @@ void call_find_stock(struct call *c)
 	call_query_row(c, via_reader, STATEMENT(stock_scope), on_stock_scope);
 }
 
-static void on_movement_scope(struct call *c, const PGresult *scope)
+static void take_scope(struct call *c, const PGresult *scope)
 {
 	call_set(c, "stores", api_text(scope, 0, STOCK_SCOPE_STORES));
 	call_set(c, "from", api_text(scope, 0, STOCK_SCOPE_FROM_DAY));
 	call_set(c, "to", api_text(scope, 0, STOCK_SCOPE_TO_DAY));
+}
+
+static void on_local_scope(struct call *c, const PGresult *scope)
+{
+	take_scope(c, scope);
+	call_query_row(c, via_replica, STATEMENT(local_articles), call_reply_row);
+}
+
+/* A request without days means the last 30, which is how long a local article lasts. */
+void call_find_local_articles(struct call *c)
+{
+	call_query_row(c, via_reader, STATEMENT(stock_scope), on_local_scope);
+}
+
+static void on_movement_scope(struct call *c, const PGresult *scope)
+{
+	take_scope(c, scope);
 	if (call_bool(c, "is_export"))
 		call_export(c, &movement_sheet, STATEMENT(movement_sheet), NULL);
 	else

@@ -109,3 +109,34 @@ SELECT business_day, (extract(epoch FROM at) * 1000)::int8, store, sku, name, na
 	concat_ws(' ', operator, operator_name), reason, qty_unit
 FROM ({MOVEMENTS}) m
 ORDER BY at DESC, store, incarnation DESC, seq DESC, sku
+
+-- name: local_articles(stores, from, to)
+-- The answer to `GET /v1/local-articles`. A store's last record of a barcode holds, and its price is 0 if it has ended.
+-- Of several stores, the one with the newest record gives the name and the price. OFFSET 0 makes the planner look up
+-- one store's rows by index.
+WITH last_records AS (
+	SELECT DISTINCT ON (r.store, a.sku) r.store, a.sku, a.name, r.day, r.n2 AS price
+	FROM unnest(@stores::int4[]) o(store)
+	CROSS JOIN LATERAL (
+		SELECT *
+		FROM trib.report_sum r
+		WHERE r.topic = 'local_article' AND r.period = 'day' AND r.store = o.store
+			AND r.day >= @from::date AND r.day <= @to::date + 1 -- after its close, a store is a day ahead
+		OFFSET 0
+	) r
+	CROSS JOIN LATERAL trib.read_local_article(r.item) a
+	ORDER BY r.store, a.sku, r.n1 DESC
+),
+articles AS (
+	SELECT l.sku, (array_agg(l.name ORDER BY l.day DESC, s.code))[1] AS name,
+		(array_agg(l.price ORDER BY l.day DESC, s.code))[1] AS price,
+		array_agg(s.code ORDER BY s.code) AS stores, min(l.day) AS day
+	FROM last_records l
+	JOIN trib.store s ON s.store = l.store
+	WHERE l.price > 0 AND NOT EXISTS (SELECT FROM trib.article a WHERE a.sku = l.sku AND a.store <> '-')
+	GROUP BY l.sku
+	ORDER BY day DESC, l.sku
+	LIMIT 5000
+)
+SELECT jsonb_build_object('items', coalesce(jsonb_agg(a ORDER BY day, sku), '[]')) || {FRESHNESS}
+FROM articles a

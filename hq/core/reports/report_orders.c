@@ -179,6 +179,21 @@ static void add_price_change(struct adding *a, int64_t line, const char *package
 		   NUMBERS(a->e->incarnation, (int64_t)a->e->seq, line, catalog_amount, amount));
 }
 
+static void add_day_price(struct adding *a, const Trib__V1__SaleLine *l)
+{
+	static const char topic[] = "day_price";
+	const char *set_by = l->day_price->set_by != NULL ? l->day_price->set_by : "";
+	char item[REPORT_ITEM_MAX + 1];
+	char *at = adding_digits(adding_digits(item, 9, (uint64_t)l->day_price->price), 2,
+				 strlen(l->sku));
+
+	memcpy(at, l->sku, strlen(l->sku) + 1);
+	memcpy(at + strlen(l->sku), set_by, strlen(set_by) + 1);
+	adding_add(a, topic, item,
+		   NUMBERS(0, l->catalog_amount, l->amount, 0,
+			   least(l->qty_milli, PRICING_QTY_MAX)));
+}
+
 /* ---- sales ---- */
 
 /* Of a queued order, only the discount on its slip was a cashier's. The rest is a later change of the
@@ -265,7 +280,9 @@ static void add_sale(struct adding *a)
 		add_line(a, l,
 			 NUMBERS(1, sold.lines[i].net + its_off, its_off, 0,
 				 quantity(l, pieces_of(a->e, b->payable, sold.lines[i].qty))));
-		if (l != NULL && l->has_catalog_amount && l->amount != l->catalog_amount)
+		if (l != NULL && l->day_price != NULL)
+			add_day_price(a, l);
+		else if (l != NULL && l->has_catalog_amount && l->amount != l->catalog_amount)
 			add_price_change(a, (int64_t)i + 1, "", l->catalog_amount, l->amount);
 	}
 	add_credit(a, a->e);

@@ -7,6 +7,7 @@
 #include "common/core/ledger/lot_records.h"
 #include "common/core/ledger/shift.h"
 #include "common/core/ledger/stock.h"
+#include "common/core/till/gtin.h"
 #include "hq/core/reports/report_orders.h"
 #include "hq/core/reports/transaction.h"
 
@@ -222,11 +223,33 @@ static void add_stock_note(struct adding *a, const char *label, const char *text
 		(void)stock_row(a, topic_stock_note, label, text);
 }
 
+/* A line without a price may end a local article. */
+static void add_local_articles(struct adding *a)
+{
+	static const char topic[] = "local_article";
+
+	for (size_t i = 0; i < a->e->stock->n_lines; i++) {
+		const Trib__V1__StockLine *l = a->e->stock->lines[i];
+		char gtin[GTIN_DIGITS + 1], label[GTIN_DIGITS + 2] = "";
+		size_t len = strlen(l->sku);
+
+		if ((l->has_price && l->name == NULL) || gtin_normalize(l->sku, gtin) != gtin)
+			continue;
+		memcpy(label, l->sku, len);
+		label[len] = ' ';
+		stock_row(a, topic, label, l->name != NULL ? l->name : "")->numbers[1] = l->price;
+	}
+}
+
 static void add_stock(struct adding *a)
 {
 	struct stock_movement m;
 	size_t position = 0;
 
+	if (stock_is_of_prices(a->e)) {
+		add_local_articles(a);
+		return;
+	}
 	while (stock_next_movement(a->e, a->x->related[REPORT_RECEIPT], &position, &m)) {
 		struct report_row *row = stock_row(a, topic_stock, "", m.sku);
 

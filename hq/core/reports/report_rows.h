@@ -26,6 +26,8 @@
  *   staff          employee  sales, uses, memberships, top-ups, packages; each in fen, less what went back
  *   staff_paid     employee  0, what was paid for those uses, 0, 0, what the balance paid for those packages
  *   price_change   see below incarnation, seq, line or 0 for a package or plan, catalog amount, amount
+ *   day_price      see below 0, catalog amount, amount, 0, quantity; never taken back
+ *   local_article  see below incarnation * 2^32 + seq, and its price, or 0 if it ends
  *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
  *   shift_cash     opening   the cash of sales, of top-ups and of refunds (CT9)
  *   number         number    none: a transaction has this order number or payment reference
@@ -37,6 +39,9 @@
  *
  * The item of `price_change` is the incarnation in 4 digits, the seq in 20, the line in 3, and the length of
  * the package's id in 3. That id follows, and then the approver.
+ *
+ * The item of `day_price` is the price in 9 digits, and the length of the SKU in 2. The SKU follows, and then who
+ * set the price. That of `local_article` is an entry's 24 digits, the barcode, a space and the name.
  *
  * The items of `stock` and `stock_note` begin with the incarnation in 4 digits and the seq in 20. The SKU
  * follows, or a letter and a text: o for the operator, a for the approver, r for the reason.

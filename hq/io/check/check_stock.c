@@ -80,7 +80,7 @@ static const char *or_empty(const char *text)
 
 void check_stock(struct check_run *c, const Trib__V1__Entry *e)
 {
-	bool is_record = e->body_case == TRIB__V1__ENTRY__BODY_STOCK;
+	bool is_record = e->body_case == TRIB__V1__ENTRY__BODY_STOCK && !stock_is_of_prices(e);
 	uint64_t position = (uint64_t)e->incarnation << 32 | e->seq;
 	char text[TEXT_BYTES];
 	struct stock_movement m;

@@ -74,6 +74,7 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 
 		l->sku[0] = '\0';
 		l->name = NULL;
+		l->day_price = NULL;
 		l->category = l->staff = l->second_staff = NULL;
 		l->has_min_price = l->has_selling = l->has_catalog_amount = 0;
 	}

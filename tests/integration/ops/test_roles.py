@@ -157,7 +157,7 @@ def _(_case):
 
 @action("List and export the stock and its movements", "查看和导出库存及其变动")
 def _(_case):
-    return ["GET stock", "GET stock/export", "GET stock/movements", "GET stock/movements/export"]
+    return ["GET stock", "GET stock/export", "GET stock/movements", "GET stock/movements/export", "GET local-articles"]
 
 
 @action("Ask about a payer's refunds as a counter does; a user gets none", "调用收银端的退款进度查询（用户查不到记录）")
