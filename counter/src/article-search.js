@@ -17,6 +17,8 @@ export function normalCode(code) {
   return forms.find(hasCheckDigit) ?? code
 }
 
+export const isGtin = code => /^\d{14}$/.test(normalCode(code)) && hasCheckDigit(normalCode(code))
+
 /* The browser can sort by pinyin. In that order, these characters are the first ones of the letters. */
 const LETTERS = 'abcdefghjklmnopqrstwxyz'
 const FIRSTS = [...'吖丷嚓咑妸发旮哈丌咔垃呣拏喔妑七呥仨他屲夕丫帀']

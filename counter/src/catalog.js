@@ -28,7 +28,7 @@ let version = null
 
 /* Reads the catalog unless the host's health says that it is unchanged. After a failure, the old one stays. */
 export async function readCatalog(health) {
-  const present = `${health.rules_version} ${health.off_sale_rev}`
+  const present = `${health.rules_version} ${health.off_sale_rev} ${health.business_day}`
   if (present === version) return
   try {
     const answer = await request('GET', '/catalog', undefined, { isPoll: true, timeoutMs: 30_000 })

@@ -122,11 +122,12 @@ function Line({ line, at }) {
   const name = line.sku ? lineName(line) : subjectName(opened.receipt)
   const [back, left] = [pieces(line.returned_qty, line.unit), line.qty - line.returned_qty]
   const chosen = comingQty(line) / PIECE
-  const isChanged = line.catalog_amount !== undefined && line.catalog_amount !== line.amount
+  const isChanged = !line.is_day_price && line.catalog_amount !== undefined && line.catalog_amount !== line.amount
   const facts = [
     line.sku && t(`实付 ${money(line.net)}`, `Paid ${money(line.net)}`),
     line.staff && creditInWords(line),
     isChanged && t(`已改价，原价 ${money(line.catalog_amount)}`, `price changed from ${money(line.catalog_amount)}`),
+    line.is_day_price && t('今日价', 'day price'),
     line.included && t(`付费会员已含 ${line.included.pieces} 次`, `${line.included.pieces} included`),
     line.returned_qty > 0 && t(`已退 ${back}`, `${back} returned`),
   ]

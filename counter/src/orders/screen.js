@@ -16,9 +16,12 @@ import { Receipt, close, receiptKeys } from './receipt.js'
 import { FINISH_FIRST, addQty, chosenQty, isAtResult, open, opened, returnable, step } from './refund.js'
 import { Result, resultKeys } from './result.js'
 
-/* Only what a label has printed counts. The host computes the rest from today's price. */
-const lineOfLabel = (lines, { amount, qty, hasAmount, hasWeight }) =>
-  lines.find(line => (!hasAmount || line.amount === amount) && ((hasAmount && !hasWeight) || line.qty === qty))
+/* Only what a label has printed counts. The host computes the rest from today's price, which also lowers the amount of
+ * a label with a weight (CG9). */
+function lineOfLabel(lines, { amount, qty, hasAmount, hasWeight }) {
+  const fitting = lines.filter(line => (hasAmount && !hasWeight ? line.amount === amount : line.qty === qty))
+  return fitting.find(line => line.amount === amount) ?? fitting[0]
+}
 
 /* A scanned article comes back, if the open receipt has it. A label returns the rest of its own line. */
 function returnArticle(article, label) {

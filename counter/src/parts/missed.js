@@ -32,13 +32,15 @@ function missedName({ sku, end }) {
   return end ? `…${end}` : t('会员码', 'Member code')
 }
 
-export function Missed({ of: slot }) {
+/* `action` is a further button. */
+export function Missed({ of: slot, action }) {
   const names = slot.order.data.missed.map(missedName)
   if (names.length === 0) return null
   const counted = [...new Set(names)].map(name => `${name} × ${names.filter(one => one === name).length}`)
   const shortcut = slot.order.phase === 'open' && 'F10'
   return html`<div class="banner down with-action missed" role="alert">
     <p>${t('扫码未录入：', 'Scanned, but not added: ')}<b>${counted.join(t('、', ', '))}</b></p>
+    ${action}
     <${Button} text=${t('知道了', 'Dismiss')} shortcut=${shortcut} act=${() => setMissed(slot, [])} />
   </div>`
 }

@@ -50,11 +50,13 @@ export async function readLabel(label) {
   return lines[0]
 }
 
+/* Whether the label has an amount (`A`) or a weight (`W`). */
+export const labelHas = (label, letter) => [...patternOf(label)].some((one, at) => one === letter && label[at] !== '0')
+
 /* For goods that are not being sold. It also says whether the label itself `hasAmount` and `hasWeight`. */
 export async function readStoredLabel(label) {
-  const has = letter => [...patternOf(label)].some((one, at) => one === letter && label[at] !== '0')
   try {
-    return { ...(await readLabel(label)), hasAmount: has('A'), hasWeight: has('W') }
+    return { ...(await readLabel(label)), hasAmount: labelHas(label, 'A'), hasWeight: labelHas(label, 'W') }
   } catch (error) {
     if (!['no_rule', 'approval_required', 'forbidden'].includes(error.code)) throw error
     throw mistake(

@@ -5,6 +5,7 @@ import { Button, Key, once } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal, warn, warning } from '../parts/notice.js'
 import { StaffChip, askStaff, hasColleagues } from '../parts/staff.js'
+import { hasDayPrice } from '../parts/store-prices.js'
 import { qtyInWords } from '../parts/weight.js'
 import { isOffline } from '../session.js'
 import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
@@ -15,7 +16,7 @@ import { Entitlements, changeExtra, stepExtra } from './entitlements.js'
 import { extraOf, extrasTotal, isUse, kindInWords, moneyOf, usesInWords } from './extras.js'
 import { changeNote, discard, hasContents, holdOrResume } from './held.js'
 import { changeLine } from './line-dialog.js'
-import { isMeasured, optionLines, piecePrice, priceChange, qtyOf, shelfTotal } from './line.js'
+import { amountOf, isMeasured, optionLines, piecePrice, priceChange, qtyOf, shelfTotal } from './line.js'
 import { draft, edit, hasItems, isOtherOrder, sale, setMember, setPieces, slot, valueOf } from './sale.js'
 import { memberName } from './search.js'
 import { shortMoney, unitPrice } from './tiles.js'
@@ -127,12 +128,15 @@ function Line({ line, at, isEditable }) {
   const [was, now] = priceChange(line) ?? []
   const wishes = [...optionLines(line).map(optionInWords), line.note].filter(Boolean).join(' · ')
   const qty = qtyInWords(qtyOf(line), article.weighed && article.unit)
-  const isByAmount = line.label && (now !== undefined || article.price === undefined)
+  const isDayPrice = hasDayPrice(article) && now === undefined && (!line.label || line.label.isDayPrice)
+  const isByAmount =
+    line.label && (hasDayPrice(article) ? !isDayPrice : now !== undefined || article.price === undefined)
   const words = html`<span class="name">${name}</span>
     ${wishes && html`<span class="wishes">${wishes}</span>`}
     <small>
       ${was !== undefined && html`<s>${shortMoney(was)}</s>`}
-      ${isByAmount ? shortMoney(line.label.amount) : unitPrice(piecePrice(line), article)}
+      ${isByAmount ? shortMoney(amountOf(line)) : unitPrice(piecePrice(line), article)}
+      ${isDayPrice && t(' · 今日价', ' · day price')}
       ${article.on_sale === false && html`<b class="off">${t('已下架', 'Off sale')}</b>`}
     </small>`
   const step = (by, sign, text) =>

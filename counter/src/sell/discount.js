@@ -24,7 +24,8 @@ export function discountOfExchange(receipt, refund) {
   for (const { line, qty, amount } of refund.lines ?? []) {
     const sold = receipt.lines?.[line - 1]
     if (!sold || !qty) continue
-    const shelf = Math.round(((sold.catalog_amount ?? sold.amount) * qty) / sold.qty)
+    const listed = sold.is_day_price ? sold.amount : (sold.catalog_amount ?? sold.amount)
+    const shelf = Math.round((listed * qty) / sold.qty)
     discount.shelf += shelf
     // An earlier refund by amount lowers this one, but was no discount.
     discount.carried += shelf - Math.max(amount, Math.floor((sold.net * qty) / sold.qty))

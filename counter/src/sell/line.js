@@ -4,8 +4,8 @@
 //   pieces    1 if the line has a weight or a label
 //   weight?   in thousandths of the article's unit
 //   price?    of one piece or unit, if the cashier has entered it
-//   label?    `{code, qty, amount, listed?, price?}`: a scale's label, as the host has read it, and the catalog's
-//             amount and price at that time
+//   label?    `{code, qty, amount, listed?, price?, isDayPrice?, hasWeight}`: a scale's label, as the host has read it,
+//             and the store's amount and price at that time
 //   options?  SKUs; each piece gets each of them. A new line has the preset of each group
 //   note?     for the bar's slip; the host's entry never has it
 //   appointment?  the id of the appointment that has added it
@@ -22,7 +22,12 @@ export const piecePrice = line => line.price ?? articleOfSku(line.sku).price ?? 
 export const qtyOf = line => line.label?.qty ?? line.weight ?? line.pieces * PIECE
 
 /* At the shelf price, without the options. */
-export const amountOf = line => line.label?.amount ?? Math.round((piecePrice(line) * qtyOf(line)) / PIECE)
+export const amountOf = line => (line.label ? labelAmount(line) : Math.round((piecePrice(line) * qtyOf(line)) / PIECE))
+
+/* CG9: a label with a weight costs no more than the present price. */
+function labelAmount({ sku, label }) {
+  return Math.min(label.amount, (label.hasWeight ? listedNow({ sku, label }) : undefined) ?? Infinity)
+}
 
 function listedNow({ sku, label }) {
   const { price } = articleOfSku(sku)
@@ -31,7 +36,7 @@ function listedNow({ sku, label }) {
 
 /* `[the catalog's, the line's]` if their prices differ. For a label, these are the amounts. */
 export function priceChange({ sku, price, label }) {
-  const [from, to] = label ? [listedNow({ sku, label }), label.amount] : [articleOfSku(sku).price, price]
+  const [from, to] = label ? [listedNow({ sku, label }), labelAmount({ sku, label })] : [articleOfSku(sku).price, price]
   return from !== undefined && to !== undefined && from !== to ? [from, to] : null
 }
 

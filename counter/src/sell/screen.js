@@ -23,6 +23,7 @@ import { changeExtra, chooseEntitlement, stepExtra } from './entitlements.js'
 import { moneyOf } from './extras.js'
 import { changeNote, holdOrResume } from './held.js'
 import { changeLine } from './line-dialog.js'
+import { AddLocalArticle, localArticleKeys, noteUnknownBarcode } from './local-article.js'
 import { changeOptions } from './options.js'
 import { Payment, paymentKeys } from './payment.js'
 import { printSale } from './receipt.js'
@@ -75,6 +76,7 @@ function noteRefusedScan(text) {
 /* A slow scanner's code arrives as typed text. */
 function refuseText(text, error) {
   warn(error)
+  noteUnknownBarcode(text, error)
   if (/^\d{8,}$/.test(text) && !isPhone(text)) noteRefusedScan(text)
   else beep()
 }
@@ -110,6 +112,7 @@ async function scan(text, more) {
     noteRefusedScan(text)
     if (isAtPayment) entry.error = refusal(error)
     else warn(error)
+    noteUnknownBarcode(text, error)
   }
 }
 
@@ -147,6 +150,7 @@ function cartKeys() {
     F7: addMemberToSale,
     F8: () => holdOrResume().catch(warn),
     F9: warning(chooseEntitlement),
+    ...localArticleKeys(),
     ...(lines[at] && onLine),
     ...(extra && onExtra),
   }
@@ -246,7 +250,7 @@ export const Sell = {
     return () => html`<main class=${`screen sell at-${step()}`}>
       <${TopBar} start=${start()} />
       <h1 class="unseen">${t('收银', 'Sell')}</h1>
-      <${Missed} of=${slot} />
+      <${Missed} of=${slot} action=${step() === 'cart' && html`<${AddLocalArticle} />`} />
       <div class=${['work', { 'with-unfolded-cart': isUnfolded.value }]}>
         ${step() === 'cart' ? atCart() : html`<${VIEWS[step()]} />`}
         <${Cart} isEditable=${step() === 'cart'} pay=${pay} />

@@ -5,7 +5,7 @@ import { isCodeToPay, isMemberCode, mayBeMemberCode, noteCode } from '../members
 import { SCAN_REFUSED, readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { isTxn } from '../parts/search-field.js'
-import { askWeight, mayBeLabel, readLabel, readNewWeight } from '../parts/weight.js'
+import { askWeight, labelHas, mayBeLabel, readLabel, readNewWeight } from '../parts/weight.js'
 import { PAYMENT_CODE, canCollect, isPaymentCode, mayBePaymentCode, wallets } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
 import { go, html, money, t } from '../shared.js'
@@ -62,8 +62,9 @@ async function addLabel(code) {
   }
   if (slot.order !== order || order.phase !== 'open')
     throw mistake('这张秤码没有加入本单，请重新扫码。', 'This label was not added. Scan it again.')
-  const { sku, qty, amount, catalog_amount: listed } = line
-  addLine(sku, { label: { code, qty, amount, listed, price: articleOfSku(sku).price } })
+  const { sku, qty, amount, is_day_price: isDayPrice } = line
+  const [listed, { price }] = [isDayPrice ? amount : line.catalog_amount, articleOfSku(sku)]
+  addLine(sku, { label: { code, qty, amount, listed, price, isDayPrice, hasWeight: labelHas(code, 'W') } })
 }
 
 function takeLabel(code, more) {

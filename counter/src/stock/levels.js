@@ -1,9 +1,11 @@
 // Keeps the store's levels, finds articles for the Stock screen, and takes an article off sale or puts it on sale.
 import { call, randomId } from '../api.js'
 import { articleName, catalog, readCatalog, searchOf } from '../catalog.js'
+import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
+import { askDayPrice, askLocalArticle, hasDayPrice, mayHaveDayPrice } from '../parts/store-prices.js'
 import { health, readSession } from '../session.js'
-import { computed, html, pieces, shallowRef, t } from '../shared.js'
+import { computed, html, money, pieces, shallowRef, t } from '../shared.js'
 
 /* `{complete, bySku, needsCount}`, or null before the host's first answer. It is not reactive inside. */
 export const levels = shallowRef(null)
@@ -48,6 +50,12 @@ export function saleState(article) {
   return article.on_sale === false ? t('总部已下架', 'Off sale by HQ') : null
 }
 
+/* The store's own price, if the article has one. */
+export function ownPrice(article) {
+  if (article.local_until) return `${t('临时商品', 'Local article')} ${money(article.price)}`
+  return hasDayPrice(article) && `${t('今日价', 'Day price')} ${money(article.price)}`
+}
+
 function levelInWords({ sku, stocked, unit }) {
   if (!stocked) return t('这件商品不管理库存。', 'No stock is kept of this article.')
   const counted = levels.value?.bySku.get(sku)?.counted_at?.slice(0, 10)
@@ -63,17 +71,20 @@ function saleInWords(article) {
 }
 
 /* Shows an article. Each try has the same number, so a retry after a lost answer records nothing twice. */
-export function showArticle(article) {
+export async function showArticle(article) {
+  if (article.local_until) return askLocalArticle(article.sku)
   const isOff = article.off_sale_here
   const body = { order_no: randomId(), action: isOff ? 'on_sale' : 'off_sale', lines: [{ sku: article.sku }] }
   const action = () => (isOff ? t('上架', 'Put on sale') : t('下架', 'Take off sale'))
-  return ask({
+  const pricing = () => ownPrice(article) || t('设今日价', 'Set a day price')
+  const answered = await ask({
     title: () => articleName(article),
     action: (isOff || article.on_sale !== false) && action,
     isRisky: true, // the Enter that has chosen the article may come twice
-    body: () => html`<div class="stack">
+    body: (_, answer) => html`<div class="stack">
       <p>${levelInWords(article)}</p>
       <p class="hint">${saleInWords(article)}</p>
+      ${mayHaveDayPrice(article) && html`<${Button} text=${pricing()} act=${() => answer('price')} />`}
     </div>`,
     async submit() {
       await call('POST', '/stock', body)
@@ -82,4 +93,5 @@ export function showArticle(article) {
       return true
     },
   })
+  return answered === 'price' ? askDayPrice(article) : answered
 }

@@ -7,6 +7,7 @@ import { TopBar } from '../parts/frame.js'
 import { Missed, missedKeys, noteUnlessPin, noteMissed } from '../parts/missed.js'
 import { clearNotice, warn, warning } from '../parts/notice.js'
 import { SearchField, searchInput, splitPieces } from '../parts/search-field.js'
+import { askLocalArticle, mayBeLocalArticle } from '../parts/store-prices.js'
 import { mayBeLabel, readStoredLabel } from '../parts/weight.js'
 import {
   computed,
@@ -23,7 +24,16 @@ import {
   word,
 } from '../shared.js'
 import { FirstCount, askFirstCount } from './first-count.js'
-import { areLevelsStale, articlesWith, levelOf, levels, readLevels, saleState, showArticle } from './levels.js'
+import {
+  areLevelsStale,
+  articlesWith,
+  levelOf,
+  levels,
+  ownPrice,
+  readLevels,
+  saleState,
+  showArticle,
+} from './levels.js'
 import { Lines, Recorded, Unknown, dismiss } from './lines.js'
 import { MovementsButton, showMovements } from './movements.js'
 import { PIECE, askQty, checkStocked, draft, holdOrResume, lineOf, record, selection, setQty, slot } from './record.js'
@@ -60,6 +70,7 @@ async function scan(text, pieces = 1) {
   clearNotice()
   if (slot.order.phase === 'done') await dismiss()
   if (!isOpen()) throw FINISH_FIRST
+  if (!draft().action && mayBeLocalArticle(text)) return askLocalArticle(text)
   if (!article) throw notFound(text)
   if (!draft().action) return showArticle(article)
   checkStocked(article)
@@ -142,6 +153,7 @@ function Row({ article, pick }) {
   return html`<li>
     <button type="button" onClick=${() => pick(article)}>
       <span class="what">${articleName(article)}<small>${article.barcodes?.[0] ?? article.sku}</small></span>
+      ${ownPrice(article) && html`<small>${ownPrice(article)}</small>`}
       ${remark && html`<small class="off">${remark}</small>`}
       ${article.stocked && html`<b class=${{ off: level < 0 }}>${pieces(level, article.unit)}</b>`}
     </button>
@@ -225,6 +237,7 @@ export const Stock = {
       const text = typed()
       event.preventDefault()
       if (!text) return
+      if (!draft().action && mayBeLocalArticle(text)) return askLocalArticle(text)
       const found = articleOfCode(text) ? [articleOfCode(text)] : articlesWith(text, Boolean(draft().action))
       search.filter = text
       if (found.length === 1) pick(found[0])
