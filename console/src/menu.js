@@ -269,7 +269,7 @@ const SETTINGS = {
       hint: text('小票结束语、现金抹零、整单优惠和秤码', 'Receipt footer, cash rounding, order discounts and scales'),
       ...alone(
         page('/receipts', 'rules', text('收银与小票', 'Counter and receipts'), ReceiptSettings, {
-          words: '打印机 printer',
+          words: '打印机 今日价 临时商品 printer day price local article',
         }),
       ),
     },

@@ -116,13 +116,13 @@ function unfoldMistakes(draft, view) {
 const withoutMistakes = draft => JSON.stringify(draft, (key, value) => (key === 'mistakes' ? undefined : value))
 
 /* It keeps the `source` that it was opened with, so that its changes have the values that the user has seen. Without
- * `sku`, the article is new. done() follows a change, and cancel() closes it. */
+ * `sku`, the article is new, and begins with the fields of `given`. done() follows a change, and cancel() closes it. */
 export const ArticleForm = {
-  props: ['source', 'sku', 'done', 'cancel'],
-  setup({ source, sku, done, cancel }) {
+  props: ['source', 'sku', 'given', 'done', 'cancel'],
+  setup({ source, sku, given, done, cancel }) {
     const catalog = catalogIn(source)
     const [article, groups, categories] = [catalog.articles.get(sku), groupsIn(catalog), soldCategories(catalog)]
-    const draft = reactive(articleDraft(catalog, article))
+    const draft = reactive({ ...articleDraft(catalog, article), ...given })
     const view = reactive({
       open: [],
       picture: null,

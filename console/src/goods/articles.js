@@ -16,6 +16,7 @@ import { ArticleList } from './article-list.js'
 import { NEW_CATALOG, catalogOf } from './catalog-file.js'
 import { saveCatalog } from './catalog-sheet.js'
 import { savePictures } from './details.js'
+import { LocalArticles, fieldsOfLocal, unlisted } from './local-articles.js'
 import { catalogIn } from './rows.js'
 
 const button = (words, onClick, type) =>
@@ -38,7 +39,7 @@ function actionsOf(source) {
   ]
 }
 
-function sideOf(source, reload) {
+function sideOf(source, reload, locals) {
   const { sku, new: isNew, import: isImport } = route.query
   function done() {
     show()
@@ -47,18 +48,23 @@ function sideOf(source, reload) {
   const props = { source, cancel: () => show(), done }
   if (isImport && may('propose')) return html`<${ArticleImport} ...${props} />`
   if (isNew && may('propose')) return html`<${ArticleForm} key="" ...${props} />`
+  const local = locals.find(one => one.sku === route.query.local)
+  if (local && may('propose'))
+    return html`<${ArticleForm} key=${local.sku} given=${fieldsOfLocal(local)} ...${props} />`
   return catalogIn(source).articles.has(sku) && html`<${ArticleForm} key=${sku} sku=${sku} ...${props} />`
 }
 
-function Body({ data, reload }) {
+function Body({ data, reload, local }) {
   const source = data.inForce ?? NO_RULES
-  const side = sideOf(source, reload)
+  const locals = unlisted(local.data?.items ?? [], catalogIn(source))
+  const side = sideOf(source, reload, locals)
   function onDrop(event) {
     event.preventDefault()
     if (may('propose')) savePictures([...event.dataTransfer.files], catalogIn(source).articles)
   }
   return [
     html`<${Pending} of=${data} />`,
+    !side && html`<${LocalArticles} of=${local} rows=${locals} open=${sku => show({ local: sku })} />`,
     html`<div class=${['with-form', side && 'has-form']} onDragover=${event => event.preventDefault()} onDrop=${onDrop}>
       <${ArticleList}
         source=${source}
@@ -76,10 +82,11 @@ const Screen = {
   setup() {
     const sources = sourceReader()
     const state = load(options => readRules(sources, options))
+    const local = may('stores') ? load('/local-articles', { isCostly: true }) : {}
     return () => html`<${Page} title=${t('商品', 'Articles')} of=${state}>
       ${{
         actions: data => actionsOf(data.inForce ?? NO_RULES),
-        default: data => html`<${Body} data=${data} reload=${state.reload} />`,
+        default: data => html`<${Body} data=${data} reload=${state.reload} local=${local} />`,
       }}
     <//>`
   },

@@ -64,7 +64,7 @@ export const AllRules = {
           ...${{ file, source, section, view, isLarge }}
         />`,
         )}
-        ${restOf(file)
+        ${restOf(file, source)
           .filter(([key]) => key in file)
           .map(([, text]) => html`<p key=${text} class="clauses"><code>${text}</code></p>`)}
       </div>`

@@ -82,7 +82,7 @@ function termsOf(change, source) {
       words: one => inWords(section, one, source),
     }
   const key = change.setting.replace(/^counter\./, '')
-  const words = value => (value == null ? t('（空）', '(empty)') : counterSetting(key, value)[1])
+  const words = value => (value == null ? t('（空）', '(empty)') : counterSetting(key, value, source)[1])
   return { label: counterSetting(key, '')[0], words, isValue: true }
 }
 

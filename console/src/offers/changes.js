@@ -98,7 +98,7 @@ function catalogRows(text, textBefore) {
 
 function groupsOf(source, before, changeOfList, articles) {
   const byId = (file, section) => new Map(rulesOf(file, section).map(rule => [idOf(section, rule), rule]))
-  const rest = file => new Map(restOf(file))
+  const rest = file => new Map(restOf(file, source))
   const used = rulesOf(source.file, { key: 'prices' }).map(rule => rule.list)
   return [
     ...sections().map(section => ({

@@ -10,10 +10,11 @@ import { Page } from '../parts/page.js'
 import { errorInWords } from '../parts/reasons.js'
 import { may } from '../session.js'
 import { askToChange } from './change-list.js'
+import { DayPrices, checkDayPrices, dayPriceRows, dayPricesOf } from './day-prices.js'
 import { NO_RULES } from './draft.js'
 import { scaled } from './fields.js'
 import { Pending } from './list.js'
-import { cashUnits, freeOffTitle, isObject } from './sentences.js'
+import { cashUnits, freeOffTitle, isObject, localPriceTitle } from './sentences.js'
 import { sourceReader } from './source.js'
 import { readRules } from './versions.js'
 
@@ -24,13 +25,19 @@ const fieldsOf = settings => ({
   cash_unit: String(settings.cash_unit ?? 1),
   free_off: settings.free_off ? String(settings.free_off / 100) : '',
   scale_codes: [settings.scale_codes ?? []].flat().join(' '),
+  local_price_max: settings.local_price_max ? String(settings.local_price_max / 100) : '',
+  day_prices: dayPriceRows(settings.day_prices),
 })
+
+const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
 /* The value of each field in the rule file. A setting with its default value is null. */
 const VALUES = {
   footer: text => readText(text) || null,
   cash_unit: text => (text === '1' ? null : Number(text)),
   free_off: text => scaled(readYuan(text), 2) || null,
+  local_price_max: text => scaled(readYuan(text), 2) || null,
+  day_prices: dayPricesOf,
   scale_codes: text =>
     text
       .normalize('NFKC')
@@ -47,7 +54,13 @@ const scaleHint = () =>
     'For scales that print labels. I article, A amount, W grams, C check digit, X ignored. Separate formats by spaces.',
   )
 
-const Fields = ({ draft }) => html`<fieldset disabled=${!may('propose')}>
+const localPriceHint = () =>
+  t(
+    '扫到目录中没有的条码时，店长可以填写名称和售价，在本店销售 30 天。留空则不允许。',
+    'For an unknown barcode, a manager may enter a name and a price, and sell it for 30 days. Empty: not allowed.',
+  )
+
+const Fields = ({ draft, source }) => html`<fieldset disabled=${!may('propose')}>
   <${Text}
     of=${draft}
     name="footer"
@@ -75,6 +88,9 @@ const Fields = ({ draft }) => html`<fieldset disabled=${!may('propose')}>
     more=${{ placeholder: '21IIIIIAAAAAC' }}
   />
   <small>${scaleHint()}</small>
+  <${Amount} of=${draft} name="local_price_max" label=${localPriceTitle() + t('（元）', ' (yuan)')} />
+  <small>${localPriceHint()}</small>
+  <${DayPrices} draft=${draft} source=${source} />
 </fieldset>`
 
 /* Fields that the user has not edited follow the rules in force. */
@@ -82,16 +98,17 @@ const SettingsForm = {
   props: ['source', 'reload'],
   setup(props) {
     const error = ref(null)
-    const saved = computed(() => fieldsOf(settingsOf(props.source)))
-    const draft = reactive({ ...saved.value, mistakes: {} })
-    const edited = () => Object.keys(VALUES).filter(key => draft[key] !== saved.value[key])
+    const fields = () => fieldsOf(settingsOf(props.source))
+    const saved = computed(fields)
+    const draft = reactive({ ...fields(), mistakes: {} })
+    const edited = () => Object.keys(VALUES).filter(key => !isSame(draft[key], saved.value[key]))
     askBeforeLeaving(() => edited().length > 0)
-    watch(saved, (now, before) => {
-      for (const key of Object.keys(VALUES)) if (draft[key] === before[key]) draft[key] = now[key]
+    watch(saved, (_, before) => {
+      for (const key of Object.keys(VALUES)) if (isSame(draft[key], before[key])) draft[key] = fields()[key]
     })
 
     /* A proposal that waits has not changed the settings yet. */
-    const done = () => props.reload().then(() => Object.assign(draft, saved.value))
+    const done = () => props.reload().then(() => Object.assign(draft, fields()))
 
     function blame(key, words) {
       draft.mistakes[key] = words
@@ -110,7 +127,9 @@ const SettingsForm = {
     function submit(event) {
       event.preventDefault()
       error.value = null
-      if (readYuan(draft.free_off) === null) return blame('free_off', YUAN_MISTAKE())
+      const wrong = ['free_off', 'local_price_max'].find(key => readYuan(draft[key]) === null)
+      if (wrong) return blame(wrong, YUAN_MISTAKE())
+      if (!checkDayPrices(draft.day_prices)) return showMistake()
       const { source } = props
       const changes = edited().map(key => ({
         setting: 'counter.' + key,
@@ -121,7 +140,7 @@ const SettingsForm = {
     }
 
     return () => html`<form class="card object-form counter-settings" novalidate onSubmit=${submit}>
-      <${Fields} draft=${draft} />
+      <${Fields} draft=${draft} source=${props.source} />
       ${error.value && html`<p class="note danger" role="alert">${error.value}</p>`}
       ${
         may('propose') &&

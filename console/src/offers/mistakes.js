@@ -5,7 +5,17 @@ import { said, t } from '../language.js'
 import { money } from '../format.js'
 import { columns } from '../goods/catalog-file.js'
 import { isPicked } from './fields.js'
-import { describe, freeOffTitle, idOf, isObject, labelOf, rulesOf, sections } from './sentences.js'
+import {
+  describe,
+  dayPricesTitle,
+  freeOffTitle,
+  localPriceTitle,
+  idOf,
+  isObject,
+  labelOf,
+  rulesOf,
+  sections,
+} from './sentences.js'
 
 const NO_AMOUNT = { zh: '必须是金额，例如 100 或 19.90', en: 'must be an amount such as 100 or 19.90' }
 const NO_QUANTITY = { zh: '必须是大于 0 的数，例如 2 或 0.5', en: 'must be a number above 0, such as 2 or 0.5' }
@@ -27,6 +37,8 @@ const keyWords = () => ({
 
 const counterFields = () => ({
   free_off: { label: freeOffTitle(), kind: 'money' },
+  local_price_max: { label: localPriceTitle(), kind: 'money' },
+  day_prices: { label: dayPricesTitle() },
   catalog: { label: t('商品', 'Articles') },
   scale_codes: { label: t('秤码格式', 'Scale labels') },
   footer: { label: t('小票结束语', 'Receipt footer') },

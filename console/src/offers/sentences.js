@@ -4,7 +4,7 @@ import { t, word } from '../language.js'
 import { local, money } from '../format.js'
 import { cardTypeName } from '../parts/names.js'
 import { field, plain, say } from './fields.js'
-import { givenName, typeId } from './names.js'
+import { categoriesOf, givenName, typeId } from './names.js'
 
 /* The chain's time, as a rule file writes it. */
 export const storeNow = () => local(new Date().toISOString()).replace(' ', 'T')
@@ -536,6 +536,10 @@ export function inWords(section, rule, source, except = []) {
 
 export const freeOffTitle = () => t('整单优惠免授权额度', 'Order discount without approval')
 
+export const localPriceTitle = () => t('临时商品最高售价', 'Highest price of a local article')
+
+export const dayPricesTitle = () => t('门店今日价', "Stores' day prices")
+
 export const cashUnits = () => ({
   1: t('不抹零', 'No rounding'),
   10: t('抹去分', 'Down to ¥0.10'),
@@ -544,8 +548,22 @@ export const cashUnits = () => ({
 
 const asWritten = value => (typeof value === 'string' ? value : JSON.stringify(value))
 
+const boundsInWords = (one, source) =>
+  isObject(one)
+    ? `${categoriesOf(source).nameOf(one.category)} ${one.min_percent}%–${one.max_percent}%`
+    : asWritten(one)
+
 /* Returns `[title, words]`. */
-export function counterSetting(key, value) {
+export function counterSetting(key, value, source) {
+  if (key === 'local_price_max') return [localPriceTitle(), Number.isInteger(value) ? money(value) : asWritten(value)]
+  if (key === 'day_prices')
+    return [
+      dayPricesTitle(),
+      [value]
+        .flat()
+        .map(one => boundsInWords(one, source))
+        .join(t('、', ', ')),
+    ]
   if (key === 'cash_unit') return [t('现金抹零', 'Cash rounding'), cashUnits()[value] ?? asWritten(value)]
   if (key === 'free_off') return [freeOffTitle(), Number.isInteger(value) ? money(value) : asWritten(value)]
   if (key === 'scale_codes') return [t('秤码格式', 'Scale labels'), [value].flat().map(asWritten).join(' ')]
@@ -553,11 +571,13 @@ export function counterSetting(key, value) {
   return [key, JSON.stringify(value)]
 }
 
-const settingInWords = ([key, value]) =>
-  key === 'catalog' ? t('使用商品目录', 'With a catalog') : counterSetting(key, value).join(t('：', ': '))
+const settingInWords =
+  source =>
+  ([key, value]) =>
+    key === 'catalog' ? t('使用商品目录', 'With a catalog') : counterSetting(key, value, source).join(t('：', ': '))
 
 /* What the file has besides its name and the rules of the sections, as `[label, text]`. */
-export function restOf(file) {
+export function restOf(file, source) {
   const known = sections()
   const isShown = key =>
     key === 'name' || known.some(section => section.key === key && [file[key]].flat().every(isObject))
@@ -565,7 +585,7 @@ export function restOf(file) {
     .filter(key => !isShown(key))
     .map(key =>
       key === 'counter' && isObject(file.counter)
-        ? [t('收银端', 'Counter'), Object.entries(file.counter).map(settingInWords).join(' · ')]
+        ? [t('收银端', 'Counter'), Object.entries(file.counter).map(settingInWords(source)).join(' · ')]
         : [key, `${key}: ${JSON.stringify(file[key])}`],
     )
 }

@@ -1,7 +1,7 @@
 // The report on loss prevention, and the list of its newest hits on Today.
 import { html } from '../libraries.js'
 import { said, t, word, wordOptions } from '../language.js'
-import { count, day, money } from '../format.js'
+import { count, day, money, signed } from '../format.js'
 import { cardName } from '../members/marks.js'
 import { DataTable } from '../parts/data-table.js'
 import { storeColumn } from '../parts/marks.js'
@@ -9,6 +9,8 @@ import { TransactionsLink } from './transactions/words.js'
 import { present } from './filters.js'
 import { Compared, GroupChart, Groups, column, reportScreen } from './frame.js'
 import { StaffLog } from '../stores/staff-log.js'
+
+const FIRST_DAY_PRICES = 10
 
 const cashier = hit => hit.cashier_name ?? hit.cashier ?? t('未提供', 'not given')
 
@@ -127,6 +129,44 @@ const OrderDiscounts = ({ report }) =>
     />
   </section>`
 
+const dayPriceColumns = sums => {
+  const summed = (title, key, more) =>
+    column(title, 'money', key, { total: true, totalOfAll: money(sums[key]), ...more })
+  return [
+    storeColumn(row => row.store),
+    column(t('营业日', 'Day'), 'text', 'day', { minor: true }),
+    { title: t('商品', 'Article'), kind: 'text', value: row => row.sku_name && said(row.sku_name) },
+    column(t('今日价', 'Day price'), 'money', 'price', { minor: true }),
+    { title: t('数量', 'Quantity'), kind: 'count', minor: true, value: row => row.qty / 1000 },
+    summed(t('目录金额', 'At catalog price'), 'catalog_amount', { minor: true }),
+    summed(t('今日价金额', 'At day price'), 'amount', { minor: true }),
+    summed(t('差额', 'Difference'), 'difference', { show: row => signed(row.difference) }),
+    { title: t('定价人', 'Set by'), kind: 'text', value: row => row.setter_name ?? row.set_by },
+  ]
+}
+
+function DayPrices({ report: { day_prices: sums, from, to } }) {
+  const isPartial = sums.item_count > sums.items.length
+  if (sums.item_count === 0) return null
+  return html`<section class="card day-prices">
+    <h2>${t('按今日价售出', 'Sold at day prices')}</h2>
+    <${DataTable}
+      id=${row => sums.items.indexOf(row)}
+      rows=${sums.items}
+      columns=${dayPriceColumns(sums)}
+      isPartial=${isPartial}
+      firstRows=${FIRST_DAY_PRICES}
+      file=${`day-prices-${from}-${to}`}
+    />
+    ${
+      isPartial &&
+      html`<p class="hint">
+        ${t('只列出了降价最多的，合计包含全部。', 'Only the largest markdowns are listed. The totals include all.')}
+      </p>`
+    }
+  </section>`
+}
+
 const allHits = () => t('预警总数', 'All hits')
 
 const countColumns = () => [
@@ -147,6 +187,7 @@ export const LossPrevention = reportScreen({
     </dl>
     <${Hits} report=${report} />
     <${OrderDiscounts} report=${report} />
+    <${DayPrices} report=${report} />
     <${Groups} report=${report} name="loss-prevention" columns=${countColumns()}>
       ${() => html`<${GroupChart} report=${report} title=${allHits()} kind="count" of=${x => x.hit_count} />`}
     <//>

@@ -57,9 +57,11 @@ function credited(of) {
 
 const isRepriced = line => (line.catalog_amount ?? line.shelf) !== line.shelf
 
+const articleOf = line => nameIn(line, 'sku') + (line.is_day_price ? t('（今日价）', ' (day price)') : '')
+
 const lineColumns = lines =>
   [
-    { title: t('商品', 'Article'), kind: 'text', value: line => nameIn(line, 'sku') },
+    { title: t('商品', 'Article'), kind: 'text', value: articleOf },
     {
       title: t('数量', 'Quantity'),
       kind: 'count',
