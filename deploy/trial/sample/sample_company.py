@@ -195,7 +195,9 @@ def first_rules(first_day, days):
         "account_types": [{"name": "default", "idle_days": 365}],
         "tiers": [named(SILVER, "Silver", "银卡", reach={"top_up": 30000}, days=365),
                   named(GOLD, "Gold", "金卡", reach={"top_up": 100000}, days=365)],
-        "counter": {"catalog": "catalog.csv", "cash_unit": 10, "free_off": 500,
+        "counter": {"catalog": "catalog.csv", "cash_unit": 10, "free_off": 500, "local_price_max": 5000,
+                    "day_prices": [{"category": category, "min_percent": 50, "max_percent": 100}
+                                   for category in (BREAD, CAKE)],
                     "scale_codes": ["21IIIIIAAAAAC", "26IIIIIAAAAAWWWWWC"],
                     "footer": tr("See you again", "欢迎再次光临")},
         "packages": [named_for_tills(LATTES, *LATTES_NAME, uses=LATTES_USES, list=2400, price=LATTES_PRICE,

@@ -58,6 +58,7 @@ class Events:
             *((ago(n, "08:05"), self.open_shift) for n in (3, 2, 1)),
             *((ago(n, "13:58"), functools.partial(self.close_shift, 250 if n == 1 else 0)) for n in (3, 2, 1)),
             (ago(3, "10:20"), self.sell_options_and_weights),
+            (ago(2, "13:30"), self.set_own_prices),
             (ago(3, "12:10"), self.refund_in_another_region),
             (ago(3, "15:00"), self.top_up_in_cash),
             (ago(3, "15:50"), self.cancel_top_up),
@@ -284,6 +285,14 @@ class Events:
         cookies = [{"label": company.COOKIES_LABEL}, {"sku": company.LOOSE_COOKIES, "qty": 225}]
         self.counter.sign_in()
         self.counter.sell(self.regular, latte + cookies, "wechat")
+
+    def set_own_prices(self):
+        """The manager marks the cookies down for the day, and enters water that the catalog lacks."""
+        cookies, water = company.LOOSE_COOKIES, company.barcode(900)
+        self.counter.sign_in()
+        self.counter.post("stock", order_no=self.tills["0101"].number("KC"), action="price", lines=[
+            {"sku": cookies, "price": 6800}, {"sku": water, "name": tr("Soda water", "苏打水"), "price": 550}])
+        self.counter.sell(self.regular, [{"sku": cookies, "qty": 500}, {"sku": water, "qty": 2000}], "wechat")
 
     def close_shift(self, missing):
         """The manager pays a delivery from the drawer, and counts it. The shift that is short is the last one."""

@@ -219,6 +219,14 @@ class Sample(unittest.TestCase):
         self.assertEqual([(row["cashier"], row["approved_by"]) for row in changes], [("3", "1"), ("1", None)])
         self.assertEqual(self.column("SELECT DISTINCT name IS NOT NULL FROM book.staff_day"), ["t"])
 
+    def test_a_store_has_set_a_day_price_and_a_local_article(self):
+        wait_until(lambda: self.chain.tribctl("report", "staff")["unsummed_count"] == 0, what="the reports' sums")
+
+        sold, = self.chain.tribctl("report", "loss-prevention")["day_prices"]["items"]
+        local, = http(f"{self.chain.hq()['url']}/v1/local-articles", "GET", self.chain.hq()["token"])[2]["items"]
+
+        self.assertEqual((sold["difference"], sold["set_by"], local["price"]), (-1400, "1", 550))
+
     def test_one_heading_has_one_amount_in_all_reports_and_exports(self):
         """The days end yesterday, because the stores keep selling. Each figure has all stores and all those days."""
         hq, (first, last) = self.chain.hq(), self.chain.sql(
@@ -303,7 +311,7 @@ class Sample(unittest.TestCase):
                 if line["book_account"] in ("revenue", "promotion_cost", "breakage", "rounding", "chain_loss"))
         costs = collections.Counter()  # in thousandths of a fen; a store's month is rounded once
         for month, store, sku, qty in sold:
-            costs[month, store] += int(qty) * cost_of[sku]
+            costs[month, store] += int(qty) * cost_of.get(sku, 0)  # a local article has none
         for month, store, fen in [*fees, *((*key, (cost + 500) // 1000) for key, cost in costs.items()),
                                   *((row["月份"], row["门店"], sheets.fen(float(row["金额（元）"])))
                                     for row in self.read_file("expenses-*.csv"))]:
@@ -340,9 +348,9 @@ class Sample(unittest.TestCase):
 
     def test_options_and_weights_were_sold(self):
         amounts = self.column("SELECT list_amount FROM book.receipt_line"
-                              " WHERE sku IN ('100811', '100451') ORDER BY line")
+                              " WHERE sku IN ('100811', '100451') ORDER BY seq, line")
 
-        self.assertEqual(amounts, ["300", "3360", "2160"])
+        self.assertEqual(amounts, ["300", "3360", "2160", "3400"])
 
     def test_each_article_has_a_picture_of_its_own(self):
         self.assertEqual(self.column("SELECT count(DISTINCT picture) FROM trib.article_detail"), ["22"])
