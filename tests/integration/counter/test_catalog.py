@@ -220,6 +220,10 @@ class Files(unittest.TestCase):
                   for pattern in ("21IIIIIAAAAA", "21IIIIIIIIIIC", "21IIAAAIIAAAC", "IIIIIAAAAAC", "2IAAAAAAAAAC",
                                   "21IIIIIAAAACX", "21IIXIIAAAAAC")),
                 ({"free_off": -1}, "counter.free_off: must be from 0", "free_off"),
+                ({"day_prices": [{"category": "tea", "min_percent": 0, "max_percent": 100}]},
+                 "min_percent: must be from 1 to 100", "min_percent"),
+                ({"day_prices": [{"category": "tea", "min_percent": 50, "max_percent": 100}] * 2},
+                 "day_prices[1].category: is listed twice", "重复"),
                 ({"foter": "x"}, "did you mean 'footer'?", "是否想写“footer”")):
             with self.subTest(en):
                 self.assert_refused(write_rules(self.folder, CATALOG, **counter), en, zh)
