@@ -188,11 +188,11 @@ const movementColumns = () => [
   column(t('原因或备注', 'Reason'), 'text', 'reason', { minor: true }),
 ]
 
-/* The API lists sales, redemptions and returns only for one article. */
+/* The API lists sales, redemptions and returns only for one article. A store's price is no movement. */
 const actionOptions = () => [
   ['', t('所有类型', 'All types')],
   ...wordOptions('stock_action')
-    .filter(([action]) => route.query.sku || !OF_ORDERS.includes(action))
+    .filter(([action]) => action !== 'price' && (route.query.sku || !OF_ORDERS.includes(action)))
     .map(([action, name]) => [action, name()]),
 ]
 
