@@ -153,7 +153,8 @@ paths:
         The answer does not wait for the printer. The host tries every three seconds, also after a restart, and
         `GET /v1/session` lists the slips whose printer has failed. A name that the host knows changes nothing, so the
         call can be repeated. The host keeps the names and `data` of up to 3,000 slips for seven days.
-        It keeps them after `no_printer` and `printer_unavailable` too. The body may have up to 2 MiB.
+        It keeps them after `no_printer` and `printer_unavailable` too. No slip waits longer than that. With `bar`, the
+        call needs one of the rights `sell`, `top_up`, `refund` and `manage`. The body may have up to 2 MiB.
       security: [{counter: []}]
       parameters:
         - {name: name, in: path, required: true, schema: {$ref: '#/components/schemas/OrderNo'}, example: C7K2M9QX}
@@ -195,6 +196,7 @@ paths:
               examples: {example: {summary: A bar's slip, value: {waiting: true, data: {note: no peanuts}}}}
         '400': {$ref: '#/components/responses/BadBody'}
         '401': {$ref: '#/components/responses/NoEmployee'}
+        '403': {$ref: '#/components/responses/NoRight'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '422':
           description: No printer is set.

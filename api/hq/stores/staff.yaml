@@ -237,7 +237,7 @@ paths:
             type: string
             enum: [signed_in, pin_wrong, pin_locked, pin_refused, pin_set, code_used, code_wrong, approved,
               pairing_begun, lane_paired, lane_revoked, drawer_opened, drawer_counted, draft_taken, draft_discarded,
-              order_cleared, printer_set, reception_paired, reception_used]
+              order_cleared, printer_set, slip_discarded, reception_paired, reception_used]
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/cursor'}
       responses:

@@ -10,7 +10,7 @@ import { barRows, barTitle } from './pickup.js'
 import { canPrint, imageOf, isFirstTime, print, printing } from './print.js'
 
 const UNSENT = 'unsent slips'
-const PASSING = ['unreachable', 'rate_limited', 'disk_low', 'sign_in_required', 'staff_disabled']
+const PASSING = ['unreachable', 'rate_limited', 'disk_low', 'sign_in_required', 'staff_disabled', 'approval_required']
 
 /* The bar's printer also serves the devices that print their receipts themselves, or not at all. */
 export const isBarByHost = () => printing.by === 'host' || Boolean(session.value.has_bar_printer)

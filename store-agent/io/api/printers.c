@@ -107,6 +107,10 @@ static void send_slip(void *ctx, const struct journal_slip *slip)
 		ev_timer_set(&all->retry, RETRY_S, 0);
 		ev_timer_start(s->loop, &all->retry);
 	}
+	if (slip->at_ms < store_time_ms(s) - SLIP_KEPT_MS) {
+		all->has_expired_slip = true;
+		return;
+	}
 	if (slot == NULL || slot->slip[0] != '\0' || slot->is_paused)
 		return;
 	for (size_t i = 0; i < PRINTERS_MAX; i++) {
@@ -121,6 +125,14 @@ void printers_send_slips(struct store *s)
 	journal_each_waiting_slip(s->journal, send_slip, s);
 }
 
+static void forget_expired(struct store *s)
+{
+	s->api->printers.has_expired_slip = false;
+	turn_end(s);
+	if (journal_forget_slips(s->journal, store_time_ms(s)) < 0 || turn_commit(s) < 0)
+		journal_rollback(s->journal);
+}
+
 static void on_retry(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	struct store *s = timer->data;
@@ -133,6 +145,8 @@ static void on_retry(struct ev_loop *loop, ev_timer *timer, int events)
 		if (slots[i].is_slip_printed)
 			note_printed(s, &slots[i]);
 	}
+	if (s->api->printers.has_expired_slip)
+		forget_expired(s);
 	printers_send_slips(s);
 }
 

@@ -3,8 +3,8 @@
  *   the bar's printer ──is not set──> the lane's ──is not set──> the store's ──is not set──> `printer` of store.conf
  *
  * Invariants
- *   PT6  A slip is on disk before it is answered. It waits until a printer has taken all of it, or an employee
- *        discards it. A printer gets its slips in their order, and a slip never opens a drawer.
+ *   PT6  A slip is on disk before it is answered. It waits until a printer has taken all of it, an employee
+ *        discards it, or it is a week old. A printer gets its slips in their order, and a slip never opens a drawer.
  */
 #ifndef TRIB_STORE_PRINTERS_H
 #define TRIB_STORE_PRINTERS_H
@@ -19,6 +19,7 @@ struct store;
 struct printers { /* zeroed: there are none */
 	struct printer_address configured;
 	ev_timer retry; /* runs while slips wait */
+	bool has_expired_slip;
 	struct printer_slot { /* one for each address, because places may share a printer */
 		struct printer printer;
 		char slip[ORDER_NO_MAX + 1]; /* the one that it is sending; "": none */

@@ -502,9 +502,9 @@
 	X(SLIP_PUT, "INSERT INTO slip (" JOURNAL_SLIP_COLUMNS ", data, row_bytes, image) "         \
 		    "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)")                                     \
 	X(SLIP_END, "UPDATE slip SET image = NULL WHERE name = ?1")                                \
-	X(SLIP_FORGET, "DELETE FROM slip WHERE image IS NULL AND at_ms < max(?1, ifnull(("         \
+	X(SLIP_FORGET, "DELETE FROM slip WHERE at_ms < ?1 OR (image IS NULL AND at_ms < ("         \
 		       "SELECT at_ms FROM slip WHERE image IS NULL "                               \
-		       "ORDER BY at_ms DESC LIMIT 1 OFFSET ?2), 0))")                              \
+		       "ORDER BY at_ms DESC LIMIT 1 OFFSET ?2))")                                  \
 	X(PAYMENT_GET, "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE ref = ?1")           \
 	X(PAYMENT_OF_ORDER,                                                                        \
 	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE order_no = ?1 ORDER BY rowid")    \

@@ -7,7 +7,6 @@
 #define WAITING_MAX 200
 #define WAITING_MAX_BYTES (32 << 20)
 #define DONE_KEPT 3000
-#define DONE_KEPT_MS (7 * 24 * 3600 * 1000)
 
 static const char *text_at(sqlite3_stmt *st, int column)
 {
@@ -93,14 +92,21 @@ bool journal_has_room_for_slip(struct journal *j)
 	return has_room;
 }
 
-int journal_put_slip(struct journal *j, const struct journal_slip *slip)
+int journal_forget_slips(struct journal *j, int64_t now_ms)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_SLIP_FORGET);
-	const struct escpos_receipt *paper = &slip->paper;
 
-	journal_bind_int(st, 1, slip->at_ms - DONE_KEPT_MS);
+	journal_bind_int(st, 1, now_ms - SLIP_KEPT_MS);
 	journal_bind_int(st, 2, DONE_KEPT);
-	if (journal_write(j, st) < 0)
+	return journal_write(j, st);
+}
+
+int journal_put_slip(struct journal *j, const struct journal_slip *slip)
+{
+	const struct escpos_receipt *paper = &slip->paper;
+	sqlite3_stmt *st;
+
+	if (journal_forget_slips(j, slip->at_ms) < 0)
 		return ERR_FULL;
 	st = journal_statement(j, JOURNAL_SLIP_PUT);
 	journal_bind_text(st, 1, slip->name);

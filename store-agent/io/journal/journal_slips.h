@@ -20,6 +20,9 @@ int MUST_CHECK journal_put_printer(struct journal *j, int32_t place, const char 
 /* Call `each` for the places, other than the store, for which an address was ever set. */
 void journal_each_printer(struct journal *j, void (*each)(void *ctx, int32_t place), void *ctx);
 
+/* Also one that waits: its image may name a member who has been erased meanwhile. */
+#define SLIP_KEPT_MS (7 * 24 * 3600 * 1000)
+
 struct journal_slip {
 	const char *name; /* the page chooses it */
 	int64_t at_ms;
@@ -41,7 +44,10 @@ void journal_each_waiting_slip(struct journal *j, journal_slip_fn *each, void *c
 /* Whether a further slip may wait. */
 bool journal_has_room_for_slip(struct journal *j);
 
-/* Add a slip with a new name, and delete old ones that do not wait. */
+/* Delete the slips that are older than SLIP_KEPT_MS, and the oldest of too many that do not wait. */
+int MUST_CHECK journal_forget_slips(struct journal *j, int64_t now_ms);
+
+/* Add a slip with a new name, after journal_forget_slips(). */
 int MUST_CHECK journal_put_slip(struct journal *j, const struct journal_slip *slip);
 
 /* The slip waits no longer. Its name and its data stay. */

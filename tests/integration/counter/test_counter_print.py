@@ -5,6 +5,7 @@ The printer is a TCP server, a file or a terminal, and the tests read what it ge
 
 import base64
 import concurrent.futures
+import contextlib
 import os
 import pathlib
 import random
@@ -12,6 +13,7 @@ import subprocess
 
 import pytest
 
+import outputs
 from counter_case import MANAGER, MANAGER_PIN, CounterCase, CounterChain, Device
 from doctor_case import Examining
 from harness import wait_until
@@ -216,6 +218,23 @@ class Printing(PrintCase):
         self.assertEqual((printed, len(at_bar.next_job().rows), self.waiting()), ([1, 3], 4, []))
         self.assertEqual(repeated, {"waiting": False, "data": {"note": "花生过敏"}})
 
+    @pytest.mark.extended
+    def test_a_slip_that_has_waited_for_a_week_is_deleted_and_a_discard_is_logged(self):
+        self.manager.expect(200, "PUT printer", {"for": "bar", "address": "127.0.0.1:9109"})
+        self.addCleanup(self.manager.expect, 200, "PUT printer", {"for": "bar", "address": ""})
+        old, new = (self.slip(rows, bar=True, data={"note": "王芳"}) for rows in (1, 2))
+
+        self.chain.kill(self.host)
+        with contextlib.closing(outputs.database(f"{self.host['data']}/journal.db")) as db, db:
+            db.execute("UPDATE slip SET at_ms = at_ms - 7 * 86400000 WHERE title = 'slip 1'")
+        self.chain.start(self.host)
+        self.manager.sign_in(MANAGER, MANAGER_PIN)
+
+        wait_until(lambda: self.waiting() == ["slip 2"], what="only the new slip")
+        self.assertEqual(self.manager.expect(200, f"GET {old}"), {"waiting": False})
+        self.manager.expect(200, f"DELETE {new}")
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.staff_event WHERE kind = 'slip_discarded'"))
+
     def test_a_waiting_slip_follows_a_corrected_address(self):
         self.manager.expect(200, "PUT printer", {"for": "bar", "address": "127.0.0.1:9109"})
         self.slip(5, bar=True)
@@ -233,6 +252,7 @@ class Printing(PrintCase):
         self.manager.expect("printer_unavailable", "PUT slips/FULL", {**ROW, "title": "x", "data": {"note": "a"}})
 
         self.assertEqual(self.manager.expect(200, "GET slips/FULL"), {"waiting": False, "data": {"note": "a"}})
+        self.employee("stock")[1].expect(403, "PUT slips/FREE", {**ROW, "title": "x", "bar": True})
         self.manager.expect("bad_value", "PUT slips/CARD", {"title": "x", "data": {"card_no": "1"}})
 
 

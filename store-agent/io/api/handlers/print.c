@@ -356,7 +356,8 @@ void handle_slip_save(struct call *call)
 	slip.is_for_bar = body_bool(&b.top, "bar", BODY_OPTIONAL, false);
 	slip.data = data = body_has(&b.top, "data") ? counter_read_data(&b.top) : NULL;
 	image = read_image(&b.top, data != NULL ? BODY_OPTIONAL : BODY_REQUIRED, &slip.paper);
-	if (!call_body_failed(call, &b)) {
+	if (!call_body_failed(call, &b) &&
+	    (!slip.is_for_bar || counter_check_right(call, COUNTER_SERVING))) {
 		if (journal_read_slip(call->store->journal, slip.name, NULL, NULL))
 			answer_slip(call);
 		else
@@ -370,10 +371,13 @@ void handle_slip_save(struct call *call)
 void handle_slip_discard(struct call *call)
 {
 	struct store *s = call->store;
+	const struct counter_act act = { .kind = "slip_discarded" };
+	int r;
 
 	if (!counter_check_right(call, COUNTER_SERVING))
 		return;
 	turn_end(s);
-	if (call_commit_write(call, journal_end_slip(s->journal, call->match.arg[0])))
+	r = journal_end_slip(s->journal, call->match.arg[0]);
+	if (call_commit_write(call, r < 0 ? r : counter_write_act(call, &act)))
 		answer_slip(call);
 }
