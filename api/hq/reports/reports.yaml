@@ -817,7 +817,9 @@ components:
               rounding: {type: integer}
         day_prices:
           type: object
-          description: What was sold at stores' day prices, before discounts. Refunds and cancels subtract nothing.
+          description: >-
+            What was sold at stores' day prices or as local articles, before discounts. Refunds and cancels subtract
+            nothing.
           required: [items, item_count, catalog_amount, amount, difference]
           properties:
             items:

@@ -74,6 +74,12 @@ static inline int64_t sold_net(const Trib__V1__SaleLine *l)
 	return l->has_net ? l->net : l->amount;
 }
 
+/* Whether a receipt marks the line's price as a day price. A local article has no other price. */
+static inline bool sold_is_day_price(const Trib__V1__SaleLine *l)
+{
+	return l->day_price != NULL && l->amount != l->catalog_amount;
+}
+
 /* What HQ bears of `amount` fen of a sale's discount. */
 static inline int64_t sold_by_hq(const Trib__V1__Discount *d, int64_t amount)
 {

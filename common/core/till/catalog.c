@@ -189,12 +189,14 @@ static enum code fill_line(const struct till_context *t, struct sale_line *l,
 {
 	struct article article;
 	const struct article *row = &article;
+	const struct store_price *local;
 	enum code c = CODE_OK;
 
 	if (l->sku == NULL || !money_is_amount(l->qty_milli, 1) || l->amount > AMOUNT_MAX)
 		return CODE_BAD_VALUE;
 	facts->article.sku = l->sku;
-	if (!store_prices_find_local(t, l->sku, &article))
+	local = store_prices_find_local(t, l->sku, &article);
+	if (local == NULL)
 		c = find_on_sale(t, l->sku, l->is_off_sale_here, &row, facts);
 	if (c != CODE_OK)
 		return c;
@@ -207,6 +209,8 @@ static enum code fill_line(const struct till_context *t, struct sale_line *l,
 			       refuse(facts, CODE_MISSING_FIELD, ARTICLE_NO_PRICE) :
 			       CODE_OK;
 	price_line(t, &article, l);
+	if (local != NULL && !l->is_price_changed)
+		l->day_price = local;
 	return most(l->amount, l->catalog_amount) <= AMOUNT_MAX ? CODE_OK : CODE_BAD_VALUE;
 }
 

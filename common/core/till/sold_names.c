@@ -34,7 +34,7 @@ static Trib__V1__Name *name_article(struct naming *x, const struct till_context 
 	const struct article *article = catalog_find(t->catalog, t->store, sku);
 	struct article local;
 
-	if (article == NULL && store_prices_find_local(t, sku, &local))
+	if (article == NULL && store_prices_find_local(t, sku, &local) != NULL)
 		article = &local;
 	return article != NULL ? make_name(x, article->name, article->name_en) : NULL;
 }

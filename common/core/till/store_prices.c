@@ -92,16 +92,17 @@ static bool is_local(const struct till_context *t, const struct store_price *p)
 	       judge_local(t->catalog, p->sku, p->price) == ARTICLE_NOT_REFUSED;
 }
 
-bool store_prices_find_local(const struct till_context *t, const char *sku, struct article *ret)
+const struct store_price *store_prices_find_local(const struct till_context *t, const char *sku,
+						  struct article *ret)
 {
 	const struct store_price *p = find(t, sku);
 
 	if (!is_local(t, p))
-		return false;
+		return NULL;
 	*ret = (struct article){
 		.sku = p->sku, .name = p->name, .price = p->price, .is_on_sale = true
 	};
-	return true;
+	return p;
 }
 
 /* ---- a record ---- */

@@ -9,7 +9,8 @@
  *   CG9  A label with a weight costs the lower of its amount and the present price. A label without one keeps its
  *        amount. An amount below or above both the catalog's and the day price needs the right to change prices.
  *   CG10 A local article has a GTIN as its SKU, which neither the catalog nor a scale's pattern has. It costs at
- *        most `local_price_max`, and lasts LOCAL_ARTICLE_DAYS. A store has at most LOCAL_ARTICLES_MAX.
+ *        most `local_price_max`, and lasts LOCAL_ARTICLE_DAYS. A store has at most LOCAL_ARTICLES_MAX. Its lines
+ *        record who set the price.
  */
 #ifndef TRIB_CORE_STORE_PRICES_H
 #define TRIB_CORE_STORE_PRICES_H
@@ -45,8 +46,9 @@ bool store_prices_range(const struct catalog *c, const struct article *a, struct
 /* CG7 The day price that holds for that article; or NULL. */
 const struct store_price *store_prices_today(const struct till_context *t, const struct article *a);
 
-/* CG10 Whether the SKU is that of a local article which holds. *ret borrows its texts from t->prices. */
-bool store_prices_find_local(const struct till_context *t, const char *sku, struct article *ret);
+/* CG10 The price of the local article with this SKU, if one holds; or NULL. *ret borrows its texts from t->prices. */
+const struct store_price *store_prices_find_local(const struct till_context *t, const char *sku,
+						  struct article *ret);
 
 /* Whether the rules allow these prices. The refusal is CODE_NO_RULE, and sets facts->article. */
 enum code store_prices_check(const struct till_context *t, const Trib__V1__Stock *record,

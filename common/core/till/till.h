@@ -92,7 +92,7 @@ struct sale_line {
 	bool is_off_sale_here; /* the store has taken it off sale; only for catalog_fill_sale() */
 	bool has_catalog_amount; /* catalog_fill_sale() sets these five */
 	int64_t catalog_amount;
-	const struct store_price *day_price; /* at which it is sold; or NULL */
+	const struct store_price *day_price; /* or local article's price; or NULL */
 	bool is_price_changed; /* that needs a right */
 	bool is_weight_printed; /* on its label */
 	struct staff_credit credit; /* without an employee: the sale's */

@@ -136,10 +136,10 @@ const dayPriceColumns = sums => {
     storeColumn(row => row.store),
     column(t('营业日', 'Day'), 'text', 'day', { minor: true }),
     { title: t('商品', 'Article'), kind: 'text', value: row => row.sku_name && said(row.sku_name) },
-    column(t('今日价', 'Day price'), 'money', 'price', { minor: true }),
+    column(t('门店定价', "Store's price"), 'money', 'price', { minor: true }),
     { title: t('数量', 'Quantity'), kind: 'count', minor: true, value: row => row.qty / 1000 },
     summed(t('目录金额', 'At catalog price'), 'catalog_amount', { minor: true }),
-    summed(t('今日价金额', 'At day price'), 'amount', { minor: true }),
+    summed(t('售出金额', 'Sold for'), 'amount', { minor: true }),
     summed(t('差额', 'Difference'), 'difference', { show: row => signed(row.difference) }),
     { title: t('定价人', 'Set by'), kind: 'text', value: row => row.setter_name ?? row.set_by },
   ]
@@ -149,7 +149,7 @@ function DayPrices({ report: { day_prices: sums, from, to } }) {
   const isPartial = sums.item_count > sums.items.length
   if (sums.item_count === 0) return null
   return html`<section class="card day-prices">
-    <h2>${t('按今日价售出', 'Sold at day prices')}</h2>
+    <h2>${t('按今日价售出的商品和临时商品', 'Sold at day prices, or as local articles')}</h2>
     <${DataTable}
       id=${row => sums.items.indexOf(row)}
       rows=${sums.items}

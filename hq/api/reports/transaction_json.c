@@ -154,7 +154,7 @@ static void add_sale(json_t *receipt, const Trib__V1__Entry *e)
 		if (b->lines[i]->has_catalog_amount)
 			sqljson_set(line, json_pack("{s:I}", "catalog_amount",
 						    (json_int_t)b->lines[i]->catalog_amount));
-		if (b->lines[i]->day_price != NULL)
+		if (sold_is_day_price(b->lines[i]))
 			sqljson_set(line, json_pack("{s:b}", "is_day_price", true));
 		sqljson_append(json_object_get(receipt, "lines"), line);
 	}

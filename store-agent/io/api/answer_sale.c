@@ -55,7 +55,7 @@ static void put_lines(struct json_writer *w, const Trib__V1__Sale *b)
 			writer_key_int(w, "amount", b->lines[line]->amount);
 		if (b->lines[line]->has_catalog_amount)
 			writer_key_int(w, "catalog_amount", b->lines[line]->catalog_amount);
-		if (b->lines[line]->day_price != NULL)
+		if (sold_is_day_price(b->lines[line]))
 			writer_key_bool(w, "is_day_price", true);
 		writer_key_int(w, "selling", sold_selling(b->lines[line]));
 		writer_key_int(w, "net", sold_net(b->lines[line]));

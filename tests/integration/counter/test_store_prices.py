@@ -191,6 +191,18 @@ class Prices(PricesCase):
         self.assertNotIn(code, [row["sku"] for row in self.at_hq("local-articles")["items"]])
         self.prove()
 
+    def test_loss_prevention_lists_the_sales_of_a_local_article_that_was_removed(self):
+        code = barcode(17)
+        self.price(code, 1, name="酒")
+        line, = self.sell({"sku": code, "qty": 3000}, 3, by=self.cashier)["lines"]
+        self.price(code)
+
+        row, = (row for row in self.at_hq("reports/loss-prevention")["day_prices"]["items"] if row["sku"] == code)
+
+        self.assertEqual([row[key] for key in ("price", "qty", "amount", "difference", "setter_name")],
+                         [1, 3000, 3, 0, "王芳"])
+        self.assertNotIn("is_day_price", line)
+
     def test_case_16_no_local_article_for_a_label_or_for_a_barcode_of_the_catalog(self):
         label = with_check("21 77777 00100")
         self.publish(CATALOG + f"FAR,特供,,dairy,,,5,,{ELSEWHERE},,0102\n")

@@ -148,7 +148,7 @@ static void put_local_articles(const struct till_context *t, struct json_writer 
 		const struct store_price *p = &t->prices->rows[i];
 		struct article a;
 
-		if (!store_prices_find_local(t, p->sku, &a))
+		if (store_prices_find_local(t, p->sku, &a) == NULL)
 			continue;
 		writer_comma(w);
 		writer_raw(w, "{");

@@ -387,7 +387,7 @@ static void put_lines(const struct receipt *of, struct json_writer *w)
 		writer_key_int(w, "amount", l->amount);
 		if (l->has_catalog_amount)
 			writer_key_int(w, "catalog_amount", l->catalog_amount);
-		if (l->day_price != NULL)
+		if (sold_is_day_price(l))
 			writer_key_bool(w, "is_day_price", true);
 		writer_key_int(w, "net", sold.lines[i].net);
 		writer_key_int(w, "returned_qty", sold.lines[i].back_qty);
