@@ -106,14 +106,18 @@ static int64_t qty_of(const struct article *a, int64_t amount, int64_t grams, in
 	return is_priced ? mul_div_half_up(amount, SOLD_PIECE, a->price) : 0;
 }
 
-/* The article at its day price. But if no number of pieces costs `amount` at that, the label is older. */
+/* The article at its day price. But if no number of pieces costs `amount` at that, the label is older. So it is if
+ * fewer pieces cost it at the catalog's price: after a markdown to half, one loaf must not become two. */
 static struct article at_price_of_label(const struct till_context *t, const struct article *row,
 					int64_t amount)
 {
 	struct article a = article_on(row, t->today);
 	const struct store_price *day = store_prices_today(t, &a);
 
-	if (day != NULL && (a.unit_grams != 0 || amount % day->price == 0))
+	if (day == NULL)
+		return a;
+	if (a.unit_grams != 0 ||
+	    (amount % day->price == 0 && (amount % a.price != 0 || day->price > a.price)))
 		a.price = day->price;
 	return a;
 }

@@ -130,6 +130,15 @@ class Prices(PricesCase):
 
         self.assertEqual([sale["lines"][0]["qty"] for sale in sales], [1235, 1731, 2000, 2000])
 
+    def test_at_half_the_price_an_older_label_is_still_one_piece(self):
+        self.price("10002", 450)
+        self.addCleanup(self.price, "10002")
+
+        sales = [self.sell({"label": with_check(f"21 10002 {amount:05}")}, amount, by=self.cashier)
+                 for amount in (900, 450)]
+
+        self.assertEqual([sale["lines"][0]["qty"] for sale in sales], [1000, 1000])
+
     def test_a_cashier_sells_at_no_other_price_than_the_day_price(self):
         self.price(APPLES, 1500)
 
