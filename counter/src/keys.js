@@ -47,6 +47,7 @@ const layers = []
  *
  *   keys()       returns its actions by key, such as `{ Space: pay, F8: hold }`
  *   scan(text)   handles a scan
+ *   defers(text) returns true if a code that the camera sees must not count yet
  *   miss(text)   notes a scan that a dialog above it has refused
  *   field()      returns the input that gets typed text if no other input has the focus */
 export function useKeys(layer) {
@@ -75,10 +76,12 @@ export const beep = () => play('square', [330, 0.4])
 /* Three rising tones say that a customer's payment has arrived. */
 export const chime = () => play('triangle', [784, 0.13], [988, 0.13], [1319, 0.35])
 
-/* A scan by the camera, which has no tone of its own. */
+/* A scan by the camera, which has no tone of its own. Returns false if the screen cannot take it yet. */
 export function takeCameraScan(text) {
+  if (layers.at(-1)?.defers?.(text)) return false
   play('square', [2000, 0.06])
   layers.at(-1)?.scan(text)
+  return true
 }
 
 export function missScan(text) {

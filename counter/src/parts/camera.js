@@ -1,7 +1,7 @@
 // Scans with the device's camera. While it is on, each code that comes into view is a scan, as from a scanner.
 // No picture leaves the page.
 import { mistake } from '../api.js'
-import { takeCameraScan } from '../keys.js'
+import { missScan, takeCameraScan } from '../keys.js'
 import { employee } from '../session.js'
 import { html, loadBarcodeReader, ref, shallowRef, t, watch } from '../shared.js'
 import { once } from './controls.js'
@@ -65,19 +65,23 @@ function readerOf(zxing, video) {
   }
 }
 
+const isGone = (seen, now) => now.picture - seen.picture > GONE.pictures && now.at - seen.at >= GONE.ms
+
 /* A code counts again only after the camera has seen no code at all. Otherwise two codes that are in view together
- * could hide each other by turns, and be sold again and again. */
+ * could hide each other by turns, and be sold again and again. If it returns earlier, it is a missed scan. */
 async function scanWhileOn(mine, video, read) {
-  const reads = new Map()
-  let last = { at: 0, emptyPictures: 0 }
+  const codes = new Map()
+  let [picture, last] = [0, { picture: 0, at: 0 }]
   while (stream.value === mine) {
     if (!document.hidden && video.videoWidth > 0) {
-      const code = read()
+      const [code, now] = [read(), { picture: ++picture, at: performance.now() }]
       if (code) {
-        last = { at: performance.now(), emptyPictures: 0 }
-        reads.set(code, (reads.get(code) ?? 0) + 1)
-        if (reads.get(code) === READS_NEEDED) takeCameraScan(code)
-      } else if (++last.emptyPictures >= GONE.pictures && performance.now() - last.at >= GONE.ms) reads.clear()
+        const seen = codes.get(code) ?? { reads: 0 }
+        if (seen.isTaken && isGone(seen, now)) missScan(code)
+        else if (!seen.isTaken && ++seen.reads >= READS_NEEDED) seen.isTaken = takeCameraScan(code)
+        codes.set(code, Object.assign(seen, now))
+        last = now
+      } else if (isGone(last, now)) codes.clear()
     }
     await new Promise(resolve => setTimeout(resolve, PAUSE_MS))
   }

@@ -37,6 +37,10 @@ import { listedExtras, marksOf, unmarkedUses } from './visit.js'
 const FILTER_MS = 80
 const LAST_SALE = 'last sale'
 
+const CHARGE_FIRST = mistake(
+  '摄像头看到了付款码，尚未扣款。请先点“收款”。',
+  'The camera sees a payment code, and has not charged it. Choose Charge first.',
+)
 const FINISH_FIRST = mistake('请先处理完这一单。', 'Finish this order first.')
 
 /* The time and amount of this lane's last sale. */
@@ -91,6 +95,13 @@ async function takeCode(code) {
   if (entry.isBusy || !['cart', 'payment'].includes(step())) return warnOfScan(IN_PROGRESS)
   charging = code
   await payByCode(code).finally(() => (charging = null))
+}
+
+/* A scanner is aimed, but the camera also sees the phone of whoever stands next in the line. */
+function defersPaymentCode(text) {
+  const isEarly = step() === 'cart' && isCodeToCollect(text)
+  if (isEarly) warn(CHARGE_FIRST)
+  return isEarly
 }
 
 async function scan(text, more) {
@@ -237,6 +248,7 @@ export const Sell = {
     useKeys({
       keys: () => ({ ...missedKeys(slot), ...KEYS[step()]() }),
       scan: scanAfterPieces,
+      defers: defersPaymentCode,
       miss: text => (mayBePaymentCode(text) ? noteRefusedScan(text) : noteUnlessPin(slot, text)),
       field,
     })

@@ -302,6 +302,9 @@ class PhoneAtCounter(PaymentCase):
         counter.wait_for(".identity")
         counter.keep_showing()
         counter.show(counter.qr_code(self.gateways.payment_code("wechat", "instant")))
+        counter.see("has not charged it", ".notice")
+        self.assertEqual(self.gateways.scans[first_scan:], [])
+        counter.click(None, ".charge")
         counter.wait_for(".paid")
         counter.keep_showing()
         counter.look("camera-paid", ("zh",))
@@ -310,6 +313,18 @@ class PhoneAtCounter(PaymentCase):
         self.assertEqual([sent.count(f"POST /v1/{call}") for call in ("cards/search", "payments", "sales")], [1, 1, 1])
         self.assertEqual([self.gateways.kept(number) for number in self.gateways.scans[first_scan:]], [1500])
         self.next_sale()
+
+    def test_a_barcode_that_returns_while_another_is_in_view_is_a_missed_scan(self):
+        counter = self.counter
+        self.addCleanup(counter.switch_camera_off)
+
+        counter.show(*[counter.bars(TEA)] * 8, *[counter.qr_code(CUP)] * 8)
+        counter.wait_for(".missed")
+        counter.switch_camera_off()
+
+        self.assertEqual(counter.texts(".tile .badge"), ["1", "1"])
+        counter.click("Clear")
+        counter.click("Yes, discard")
 
     def test_a_barcode_counts_again_after_it_has_left_the_picture_but_not_after_a_blur(self):
         counter, upright = self.counter, self.counter.bars(TEA, turn=88)
