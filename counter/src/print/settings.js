@@ -122,7 +122,8 @@ const HostPrinters = {
 export const PrintSettings = () => html`<section class="panel stack">
   <h2>${t('小票', 'Receipts')}</h2>
   <p class="hint">
-    ${t('只对本机有效。平板请选“主机打印机”。', "This applies to this device only. A tablet uses the host's printer.")}
+    ${t('只对本机有效。', 'This applies to this device only. ')}
+    ${!isHosted.value && t('平板请选“主机打印机”。', "A tablet uses the host's printer.")}
   </p>
   <div class="choices" role="group" aria-label=${t('打印方式', 'Printer')}>
     ${ways().map(by => html`<${Choice} name="by" value=${by} text=${WAYS[by]()} />`)}

@@ -40,6 +40,7 @@ while link := listener.accept()[0]:
 
 def pair_eventually(counter, code):
     wait_until(lambda: counter.pair(code), 60, "the host has the manager's code, which", 2)
+    wait_until(lambda: counter.health().get("history") != "awaited", what="the host has the store's history, which")
     counter.post("shifts", action="open", amount=0)
     return counter
 
@@ -309,7 +310,6 @@ class Interrupted(HostedCase):
     def test_stores_sell_again_after_a_reboot_an_upgrade_and_a_lost_machine(self):
         """The last part is case 7."""
         counters = self.add("0301", "0302")
-        self.add("0303")
         for code, counter in counters.items():
             self.top_up(counter, f"6{code}", 5000)
 
@@ -326,13 +326,12 @@ class Interrupted(HostedCase):
         own.post("top-ups", order_no="T2", card_no="6001", paid=20000, tender="cash")
         hosted.post("cards/block", card_no="60301")
         self.wait_booked(own, hosted)
-        self.there("cd /var/lib/trib-hosted/0303 && rm certificate.bin && mkfifo certificate.bin")  # as by an intruder
+        self.there("cd /var/lib/trib-hosted/0302 && rm certificate.bin && mkfifo certificate.bin")  # as by an intruder
         self.there("trib-backup tend")
         printed = self.lose_and_restore()
+        self.assertIn(f"https://s0302.{CONSOLE}/", printed)
         counters = self.pair_all_again()
 
-        self.assertIn(f"https://s0302.{CONSOLE}/", printed)
-        self.assertIn("trib-hosted@0303 stays off", printed)
         found, = counters["0301"].post("cards/search", phone="13800006001")["accounts"]
         self.assertEqual(self.sql("SELECT principal + in_transit FROM book.account_balance"
                                   f" WHERE account = trib.parse_account('{found['account']}')"), "70000")

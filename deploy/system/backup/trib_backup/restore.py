@@ -56,7 +56,14 @@ HOST_SQL = """
 SELECT json_build_object('store', s.code, 'incarnation', i.incarnation, 'is_active', i.state = 'active')
 FROM trib.incarnation i
 JOIN trib.store s USING (store)
-WHERE i.certificate = decode(:'certificate', 'hex')
+WHERE i.certificate = decode(:'certificate', 'hex') AND i.certificate <> '' -- HQ's own is empty
+"""
+
+CERTIFICATE_SQL = """
+SELECT to_json(encode(i.certificate, 'hex'))
+FROM trib.incarnation i
+JOIN trib.store s USING (store)
+WHERE s.code = :'store' AND i.incarnation = :'incarnation'
 """
 
 STORE_SQL = """
@@ -522,25 +529,32 @@ def find_host(record, unit):
     return books.of_hq(services.find_hq()).json(HOST_SQL, certificate=record["certificates"][unit])
 
 
-def drop_false_certificates(record):
-    """An intruder in a hosted store may have left another store's certificate, whose host must not be replaced."""
-    for store in (s for s in services.find_all() if s.hosted_code and s.unit in record["certificates"]):
-        if (find_host(record, store.unit) or {"store": store.hosted_code})["store"] != store.hosted_code:
-            record["certificates"][store.unit] = ""
+def correct_certificates(record):
+    """An intruder in a hosted store may have spoilt its certificate, or have left another store's, whose host must not
+    be replaced. trib-hosted has noted which incarnation the agent was."""
+    noted, database = read_json(CONFIG_DIR / "hosted.json") or {}, books.of_hq(services.find_hq())
+    for store in (s for s in services.find_all() if s.hosted_code in noted):
+        code, host = store.hosted_code, store.unit in record["certificates"] and find_host(record, store.unit)
+        if host and host["store"] == code:
+            continue
+        known = database.json(CERTIFICATE_SQL, store=code, incarnation=str(noted[code].get("incarnation") or 0))
+        if known:
+            record["certificates"][store.unit] = known
+        elif host:
+            del record["certificates"][store.unit]
 
 
 def mark_books(record):
     """Report the lost hosts to the books, with how far the relay has their journals. Note which store each of them
     served, and which of them are newer than the dump."""
-    drop_false_certificates(record)
+    correct_certificates(record)
     hosts = {unit: find_host(record, unit) for unit in record["certificates"]}
     record["hosts"] = {unit: host if host and host["is_active"] else None for unit, host in hosts.items()}
     record["newer"] = [unit for unit, host in hosts.items() if host is None]
     start(*(relay.unit for relay in recent.find_relays()))
     books.of_hq(services.find_hq()).sql(
         MARK_SQL, at=record["manifest"]["books"]["at"], restores=str(count_restores(record)),
-        certificates=json.dumps([*filter(None, record["certificates"].values())]),
-        spooled=json.dumps(recent.read_spooled()))
+        certificates=json.dumps([*record["certificates"].values()]), spooled=json.dumps(recent.read_spooled()))
 
 
 # ---- services ----
