@@ -252,7 +252,7 @@ class Printing(PrintCase):
         self.manager.expect("printer_unavailable", "PUT slips/FULL", {**ROW, "title": "x", "data": {"note": "a"}})
 
         self.assertEqual(self.manager.expect(200, "GET slips/FULL"), {"waiting": False, "data": {"note": "a"}})
-        self.employee("stock")[1].expect(403, "PUT slips/FREE", {**ROW, "title": "x", "bar": True})
+        self.employee("stock")[1].expect("approval_required", "PUT slips/FREE", {**ROW, "title": "x", "bar": True})
         self.manager.expect("bad_value", "PUT slips/CARD", {"title": "x", "data": {"card_no": "1"}})
 
 

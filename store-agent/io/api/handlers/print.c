@@ -253,7 +253,7 @@ void handle_printer_set(struct call *call)
 			"must be the printer's IP address and a port from 9100 to 9109, such as 192.168.1.20:9100");
 	if (http_is_public(call->http)) /* the agent would connect within HQ's network */
 		body_refuse(&b.top, "address", CODE_BAD_VALUE,
-			    "托管门店不能使用网络打印机，请用本机打印机",
+			    "云端门店不能使用网络打印机，请用本机打印机",
 			    "a hosted store has no network printer; use this device's printer");
 	if (!call_body_failed(call, &b) && counter_check_right(call, STAFF_MANAGE))
 		set_printer(call, word < 0 ? 0 : word, address);
