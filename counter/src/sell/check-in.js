@@ -93,7 +93,7 @@ const searchesEnded = () =>
 export async function checkInByKey() {
   if (sale.searches.length > 0) await searchesEnded()
   if (!mayCheckIn()) return dismissCheckIn()
-  if (sale.hasFailedSearch) throw SCAN_AGAIN
+  if (sale.failedSearches.length > 0) throw SCAN_AGAIN
   const running = included().find(({ state }) => ['valid', 'used_up'].includes(state))
   await checkIn((running ?? included()[0]).sku)
 }

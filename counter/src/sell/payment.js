@@ -368,7 +368,7 @@ export function Payment() {
     </header>
     ${plan?.orders.some(({ quote }) => quote.is_tier_earned) && html`<${TierEarned} />`}
     ${isWalkIn() && html`<p class="turn">${t('散客消费', 'Walk-in sale')}</p>`}
-    ${isWalkIn() && sale.hasFailedSearch && !sale.tender && html`<${NoMember} />`}
+    ${isWalkIn() && sale.failedSearches.length > 0 && !sale.tender && html`<${NoMember} />`}
     ${shown && plan && html`<${NewTotal} shown=${shown} plan=${plan} />`}
     ${!entry.isBusy && html`<${LastPayment} order=${slot.order} />`}
     <${Contents} />

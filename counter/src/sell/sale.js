@@ -81,7 +81,7 @@ const unsaved = () => ({
   unknownCodes: [],
   wasOutOfReach: false,
   searches: [],
-  hasFailedSearch: false,
+  failedSearches: [],
   hasPaymentCode: false,
   isPaying: false,
   isBooking: false,
@@ -100,7 +100,7 @@ const unsaved = () => ({
  *   unknownCodes      the codes that an offline store has not found; each may be another store's card
  *   wasOutOfReach     the host has refused the sale because it could not reach the card's value or PIN
  *   searches          the numbers of the searches that may still change the member
- *   hasFailedSearch   one has failed since the member was last set
+ *   failedSearches    the texts of those that have failed since the member was last set
  *   hasPaymentCode    the cashier has scanned a payment code, and may think that this has collected the money
  *   isBooking         the cashier has confirmed the plan, and its orders are being submitted
  *   edits             counts this page's changes of the draft
@@ -229,7 +229,7 @@ export function setMember(member, cardNo = null) {
     if (account !== data.account)
       Object.assign(data, { account, stored: null, points: 0, extras: [], declined: [], coupons: [] })
     Object.assign(sale, { unknownCodes: [], wasOutOfReach: false, proof: {} })
-    Object.assign(sale, { member, cardNo, hasFailedSearch: false, tender: null, isPaying: sale.isPaying && hasItems() })
+    Object.assign(sale, { member, cardNo, failedSearches: [], tender: null, isPaying: sale.isPaying && hasItems() })
   })
 }
 

@@ -67,7 +67,7 @@ function pay() {
   if (!hasItems()) return checkInByKey().catch(warn)
   clearNotice()
   sale.isPaying = true
-  if (isWalkIn() && !sale.hasFailedSearch && draft().received.length === 0) sale.tender = 'cash'
+  if (isWalkIn() && sale.failedSearches.length === 0 && draft().received.length === 0) sale.tender = 'cash'
 }
 
 function noteRefusedScan(text) {

@@ -162,7 +162,7 @@ export async function findMember(text, options = {}) {
     await takeMember(text, mine, options)
   } catch (error) {
     if (sale.searches.includes(mine) && mine > answered) {
-      sale.hasFailedSearch = true
+      sale.failedSearches = [...sale.failedSearches, text]
       if (error.unknownCode) sale.unknownCodes = [...new Set([...sale.unknownCodes, error.unknownCode])]
       if (!wasPaying) sale.isPaying = false
       if (isWalkIn()) sale.tender = null

@@ -388,6 +388,28 @@ class Page(PageCase):
         self.assertEqual(page.texts(".missed"), [])
         self.pay("11.00")
 
+    def test_two_unknown_barcodes_keep_their_own_counts_and_leave_no_question_about_a_member(self):
+        page, codes = self.page, (barcode(42), barcode(43))
+        for code, words in ((codes[0], "× 1"), (codes[0], "× 2"), (codes[1], f"{codes[1][-4:]} × 1")):
+            page.scan(code)
+            page.see(words, ".missed")
+
+        for code, name, price in ((codes[1], "纸巾", "1"), (codes[0], "毛巾", "10")):
+            page.press("F1")
+            page.see(code, "dialog")
+            page.type("Name", name)
+            page.type("Price (yuan)", price)
+            page.click("Save")
+            page.see(name, "body:not(:has(dialog)) .lines")
+        page.see("21.00", ".charge")
+        page.press(" ")
+        page.wait_for(".at-payment")
+        page.settle()
+        page.press("Enter")
+
+        page.see("21.00", ".paid")
+        self.next_sale()
+
     def test_under_stock_a_scan_adds_a_local_article_and_a_second_one_removes_it(self):
         page, code = self.page, barcode(41)
         self.open_stock()
