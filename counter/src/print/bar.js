@@ -4,7 +4,7 @@ import { call, randomId } from '../api.js'
 import { catalog } from '../catalog.js'
 import { warn } from '../parts/notice.js'
 import { employee, health, session } from '../session.js'
-import { watch } from '../shared.js'
+import { t, watch } from '../shared.js'
 import { drawSheets } from './paper.js'
 import { barRows, barTitle } from './pickup.js'
 import { canPrint, imageOf, isFirstTime, print, printing } from './print.js'
@@ -70,6 +70,10 @@ export function reprintForBar(slip) {
   const again = { ...slip, isReprint: true }
   if (isBarByHost()) toHost({ name: randomId(), slip: again, isPrinted: true })
   else print(() => barRows(again))
+}
+
+export function testBar() {
+  toHost({ name: randomId(), slip: { pickupNo: '000', lines: [], note: t('打印测试', 'Test print') }, isPrinted: true })
 }
 
 /* Prints the slip that says that the order is cancelled, once. */

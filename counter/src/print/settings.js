@@ -1,11 +1,12 @@
 // The part of Settings that says how this device prints, and where the host's printers are.
-import { call, isHosted } from '../api.js'
+import { call, isHosted, mistake } from '../api.js'
 import { withApproval } from '../parts/approval.js'
 import { Button, Field } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
 import { may, readSession, session } from '../session.js'
 import { html, ref, t } from '../shared.js'
+import { testBar } from './bar.js'
 import { callPrinter, canPrint, printSlip, printing } from './print.js'
 
 const WAYS = {
@@ -62,8 +63,15 @@ const Actions = () => html`<div class="actions">
   <${Button} text=${t('打印测试页', 'Test print')} kind="primary" act=${printTest} />
 </div>`
 
+const NO_ADDRESS = mistake('请写成 192.168.1.100 的形式。', 'Write an address such as 192.168.1.100.')
+
 /* Nearly all receipt printers listen on port 9100, and their self-test page names only the IP address. */
-const withPort = typed => (/^[\d.]+$/.test(typed) ? typed + ':9100' : typed)
+function readAddress(text) {
+  const typed = text.normalize('NFKC').replaceAll('。', '.').trim()
+  if (/^\d+(\.\d+){3}$/.test(typed)) return typed + ':9100'
+  if (!/^((\d+(\.\d+){3}|\[[\da-f:]+\]):\d+)?$/i.test(typed)) throw NO_ADDRESS
+  return typed
+}
 
 /* `key` is the field of `GET /v1/printer`, and `otherwise` says what an empty address means. */
 const PLACES = {
@@ -91,7 +99,7 @@ function askAddress(place, address) {
     action: () => t('保存', 'Save'),
     fields: { address },
     body: form => html`<${Field} form=${form} name="address" kind="" inputmode="url" label=${label()} />`,
-    submit: form => call('PUT', '/printer', { for: place, address: withPort(form.address.normalize('NFKC').trim()) }),
+    submit: form => call('PUT', '/printer', { for: place, address: readAddress(form.address) }),
   })
 }
 
@@ -107,6 +115,7 @@ const HostPrinters = {
         <b>${PLACES[place].name()}</b>
         <small>${addresses.value[PLACES[place].key] || PLACES[place].otherwise()}</small>
       </p>
+      ${place === 'bar' && addresses.value.bar_address && html`<${Button} text=${t('试打', 'Try it')} act=${testBar} />`}
       ${may('manage') && html`<${Button} text=${t('设置打印机', 'Set the printer')} act=${() => edit(place)} />`}
     </li>`
 
