@@ -14,7 +14,7 @@ import { user } from '../session.js'
 
 /* Each is [its key in `done`, its page, its title, a hint]. */
 const steps = () => [
-  ['stores', '/stores', t('开通门店', 'Open a store'), t('添加门店，并让门店主机入网', 'Add it, and enrol its host')],
+  ['stores', '/stores', t('开通门店', 'Open a store'), t('添加门店，再配对收银端', 'Add it, and pair its counter')],
   [
     'articles',
     '/articles',

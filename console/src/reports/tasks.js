@@ -35,7 +35,10 @@ const TASKS = {
     n === 1
       ? t(`${store}离线`, `${store} is offline`)
       : t(`${store}等 ${n} 家门店离线`, `${n} stores are offline, including ${store}`),
-    t('门店可照常收银，今日数据暂不完整', 'Stores can keep selling; today’s figures are incomplete'),
+    t(
+      '今日数据暂不完整。门店可照常收银，云端门店和主机已停用的除外',
+      'Today’s figures are incomplete. Stores can keep selling, unless they are hosted or their host was stopped',
+    ),
   ],
   host_off: (n, store) => [
     t(`${store}的主机曾关机，请保持夜间开机`, `The host of ${store} was switched off: leave it on at night`),

@@ -176,7 +176,12 @@ export function addStore(chain) {
   const [name, ...others] = settingFields()
   let confirmedCode = null
 
-  async function checkCode(code) {
+  async function checkCode(code, isHosted) {
+    if (isHosted && !/^[a-z\d]{1,15}$/i.test(code))
+      throw mistake(
+        '云端门店的编号只能含字母和数字，最多 15 位。',
+        "A hosted store's code has up to 15 letters or digits.",
+      )
     if (!/^\w{1,15}$/.test(code))
       throw mistake(
         '门店编号只能含字母、数字和下划线，最多 15 位。',
@@ -209,7 +214,7 @@ export function addStore(chain) {
     ],
     async submit(values) {
       const { code, region = chain.hosting.region ?? 1, entity, new_entity: newEntity, reason } = values
-      await checkCode(code)
+      await checkCode(code, hostedIn(values).hosted)
       const body = { region: Number(region), entity: newEntity ?? entity, ...changedSettings(values), reason }
       return send(`/stores/${code}/enroll`, { ...body, ...hostedIn(values) }, chain)
     },

@@ -17,11 +17,7 @@ import { AddStores, Regions, StoreSettings, maySetUp, withSettings } from './set
 
 const RANKED_MAX = 10 // stores on Today, until the user asks for all
 
-const NO_STORES = () =>
-  t(
-    '暂无门店。请在“门店”中先添加区域，再添加门店。',
-    'No stores yet. Under Stores, add a region first, and then its stores.',
-  )
+const NO_STORES = () => t('暂无门店。请在“门店”页添加。', 'No stores yet. Add one under Stores.')
 
 /* The problems that a host reports about itself, each with what to do about it. */
 const TROUBLES = {
