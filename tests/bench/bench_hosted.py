@@ -121,7 +121,8 @@ def run(programs, _directory, quick):
     try:
         case.setUpClass()
         case.setUp()
-        return [measure(case, articles, RULES, quick)]
+        rules = RULES | {"promotions": [one | {"walk_ins": True} for one in RULES["promotions"]]}
+        return [measure(case, articles, rules, quick)]
     except (AssertionError, unittest.SkipTest) as error:
         raise BenchError(f"hosted: {error}") from error
     finally:
