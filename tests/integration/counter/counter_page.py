@@ -91,6 +91,11 @@ class CounterPage(Browser):
             self.pause()
             self.send(**key_event(key))
 
+    def type(self, label, keys):
+        """These keys have the real time. A scan must not follow them so soon that it seems to begin with them."""
+        super().type(label, keys)
+        self.pause(0)
+
     def scan(self, code, way="plain", pause_before=None):
         for command in self.scan_commands(code, way, pause_before):
             self.driver.execute_cdp_cmd(*command)
