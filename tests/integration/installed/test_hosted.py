@@ -270,7 +270,8 @@ class Hosted(HostedCase):
     def test_a_hostile_agent_does_not_stop_the_check_of_the_others(self):
         self.add("0314", "0315")
         self.there(f"cat >/srv/hostile.py <<'END'\n{HOSTILE}END")
-        self.there("systemctl stop trib-hosted.service && cd /run/systemd/system && mkdir trib-hosted@0314.service.d && "
+        self.there("systemctl stop trib-hosted.service && cd /run/systemd/system && "
+                   "mkdir trib-hosted@0314.service.d && "
                    "printf '[Service]\\nType=exec\\nWatchdogSec=0\\nExecStart=\\nExecStart=python3 /srv/hostile.py' "
                    ">trib-hosted@0314.service.d/hostile.conf && systemctl daemon-reload && "
                    "systemctl restart trib-hosted@0314 && "
