@@ -94,8 +94,8 @@ CREATE OR REPLACE VIEW trib.table_class AS
 			rule_set, rule_part, account, card, card_state, account_cards, member, membership_facts, slice,
 			issued_lot, payment
 		}'),
-		('host', 'lost', NULL, '{pairing, code_use, staff_event, refused_sale, uptime}'),
-		('host', 'lost', 'lanes', '{lane}'),
+		('host', 'lost', NULL, '{pairing, code_use, staff_event, refused_sale, uptime, slip}'),
+		('host', 'lost', 'lanes', '{lane, printer}'),
 		('host', 'lost', 'staff_pins', '{staff_pin}'),
 		('host', 'lost', 'drafts', '{draft}'),
 		('host', 'lost', 'members', '{member_change}'),
