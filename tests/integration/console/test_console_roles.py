@@ -90,7 +90,7 @@ ACTIONS = {
                                 files={"promotions": "one-off,2,", "campaign-rewards-": "welcome,2,"},
                                 own={"promotions": "one-off,1,", "campaign-rewards-": "welcome,1,"}),
     "export_loss_prevention": by_store(SEES_STORES, "/reports/loss-prevention?by=store", "loss-prevention",
-                                       "loss-prevention-hits-", "order-discounts-", "staff-log-"),
+                                       "loss-prevention-hits-", "order-discounts-", "day-prices-", "staff-log-"),
     "export_stored_value": Action(SEES_STORES, page="/reports/stored-value?by=store",
                                   files={"stored-value": r",\d{4}", "stored-value-principal": BOTH},
                                   own={"stored-value": ",658", "stored-value-principal": "0201"}),
@@ -778,11 +778,12 @@ class Actions(RolesCase):
             FROM trib.store, (VALUES (1, 'open'), (2, 'cash_in')) e(seq, action) WHERE code IN ('0101', '0201')""")
 
     def export_loss_prevention(self):
-        """The same for order discounts, because more sales would change the figures of region 2."""
-        self.addCleanup(self.chain.sql, "DELETE FROM trib.report_sum WHERE topic = 'manual_off'")
+        """The same for order discounts and day prices, because more sales would change the figures of region 2."""
+        self.addCleanup(self.chain.sql, "DELETE FROM trib.report_sum WHERE topic IN ('manual_off', 'day_price')")
         self.chain.sql("""INSERT INTO trib.report_sum (topic, period, store, day, item, n1, n2, n3, n4, n5)
-            SELECT 'manual_off', 'day', store, trib.chain_today(), '7', 1, 50, 0, 0, 0
-            FROM trib.store WHERE code IN ('0101', '0201') ON CONFLICT DO NOTHING""")
+            SELECT topic, 'day', store, trib.chain_today(), item, 1, 50, 0, 0, 0
+            FROM trib.store, (VALUES ('manual_off', '7'), ('day_price', '00000005003TEA7')) r(topic, item)
+            WHERE code IN ('0101', '0201') ON CONFLICT DO NOTHING""")
         self.chain.sql("""SELECT trib.keep_staff_events(store, '[{"id": 1, "kind": "code_wrong"}]')
             FROM trib.store WHERE code IN ('0101', '0201')""")
 

@@ -53,7 +53,7 @@ class ApprovalPages(ConsoleCase):
 
         self.assertEqual(self.page.texts(".decision b"), [
             "Issue an enrolment code for new store 0666 (Region 1, Nanxi)",
-            "Replace the host of 0101",
+            "Replace the host of 0101, with a manager’s code",
             "Accept clone as the host of 0102",
             "Issue an enrolment code for the relay of new region 2 (West)",
             "Replace the relay of Region 1",

@@ -239,9 +239,9 @@ class Console(ConsoleCase):
         self.page.look("quotas")
         self.page.look("quotas-phone", phone=True)
         self.page.click("Top-ups and store credit\neach store · shows invented top-ups")
-        self.page.type("Store code (optional)", "0101")
+        self.page.choose("Only this store (optional)", "0101")
         self.page.type("Limit (yuan)", "1234.5")
-        self.page.type("End date (optional, such as 2027-01-31)", "2099-01-31")
+        self.page.pick_date("End date (optional)", "2099-01-31")
         self.page.submit()
 
         self.page.move("/approvals")

@@ -666,9 +666,11 @@ class Calls(Case):
         self.outsiders(CONTRACT.operations["voidPayment"], "/v1/payments/SP0/void")
 
     def test_listLanes(self):
+        self.expect(200, None, "GET", "/v1/health")
         got = self.expect(200, None, "GET", "/v1/lanes", token="admin")
-        self.assertIn({"lane": 1, "label": "", "numbers": "unique", "manager": True,
-                       "prices": "till"}, got["lanes"])
+        lane, = (one for one in got["lanes"] if one["lane"] == 1)
+        self.assertEqual(lane, {"lane": 1, "label": "", "numbers": "unique", "manager": True, "prices": "till",
+                                "last_address": "127.0.0.1", "last_seen": lane["last_seen"]})
         self.misuse("listLanes", token="admin")
         self.complete("listLanes")
 
