@@ -696,8 +696,8 @@ def start_others(record):
         if crm.kind == "crm" and crm.is_enrolled():
             start(crm.unit)
             is_in_backup = any(s["unit"] == crm.unit for s in record["manifest"]["services"])
-            unserved = [unit for unit, host in record["hosts"].items() if host is None and "@" not in unit]
-            if is_in_backup and not unserved:
+            unsure = {*record["newer"], *(unit for unit, host in record["hosts"].items() if host is None)}
+            if is_in_backup and all("@" in unit for unit in unsure):  # trib-crm needs no hosted store
                 wait_for_crm(crm, record)
             else:  # an unfinished restore would prevent all backups
                 say(f"warning: {crm.unit} may be newer than these books. Afterwards, run: trib-hq setup --crm",
