@@ -60,7 +60,7 @@ class Words(unittest.TestCase):
                          "ctl/doctor/doctor_host.c", "ctl/doctor/doctor_domains.c", "ctl/commands/doctor.c",
                          "crm/io/refusals.c", "crm/io/payments/gateway_probe.c",
                          "crm/io/payments/renewal_monitor.c", "hq/io/failover/standby.c", "hq/api/**/*doctor*.c",
-                         "hq/api/admin/nightly_proof.c")
+                         "hq/api/admin/nightly_proof.c", "hq/api/hosted.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
         texts = self.read("common/io/doctor/finding_texts_*.c")
         codes = re.findall(r'\{ "([a-z_]+)",', texts)
@@ -70,6 +70,7 @@ class Words(unittest.TestCase):
         facts = set(re.findall(r"\{([a-z_]+)\}", texts))
         self.assertEqual(facts - literals, set())
         offline = {word for word in literals if re.match(rf"({kinds})_", word)}
+        offline -= {"hosted_state", "hosted_cause", "not_running", "store_count"}  # hosted.c also serves /v1/stores
         self.assertEqual({w for w in offline - set(codes) - facts if not re.search(
             r"_(dir|enroll|listen|at|ms|us|bytes|mib|version|min|hour|message)$", w)}, set())
 
