@@ -43,7 +43,9 @@ struct article { /* a text that the row lacks is NULL */
 	int64_t min_stock; /* in pieces: at this level a store is running out; or ARTICLE_NO_AMOUNT */
 	int64_t member_price; /* for a rule that names the catalog as its list; or ARTICLE_NO_AMOUNT */
 	int64_t first_count; /* in thousandths: its level in an earlier system; or ARTICLE_NO_AMOUNT */
+	int32_t lead_hours; /* so long before its pick-up an online order of it must be placed */
 	bool is_stocked, is_service, is_on_sale;
+	bool is_online; /* customers can order it ahead. An option needs no such mark */
 	int line; /* in its file */
 };
 
