@@ -40,6 +40,7 @@ common_core_sources = files(
   'ledger/tier_list.c',
   'ledger/tier_status.c',
   'money.c',
+  'pickup.c',
   'pricing/book.c',
   'pricing/match.c',
   'pricing/pieces.c',

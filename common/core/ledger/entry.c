@@ -9,6 +9,7 @@
 #include "common/core/ledger/shift.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
+#include "common/core/pickup.h"
 #include "common/core/wire_check.h"
 
 /* Times from year 1 to 9999, days from about 1700 to 4700: every database can show them. */
@@ -314,6 +315,16 @@ static bool queued_is_sound(const Trib__V1__Queued *q)
 	       optional_text(q->approved_by, OPERATOR_MAX) && optional_text(q->refusal, 64);
 }
 
+static bool pickup_is_sound(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Pickup *p = e->pickup;
+
+	return is_wall(p->at_ms) && is_wall(p->due_ms) && is_day(p->day) && p->no >= 1 &&
+	       p->no <= INT32_MAX && online_order_is_number(e->order_no) &&
+	       (e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+		e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED);
+}
+
 static const char *entry_fault(const Trib__V1__Entry *e)
 {
 	const struct entry_kind *k;
@@ -341,6 +352,8 @@ static const char *entry_fault(const Trib__V1__Entry *e)
 		return "is rewritten from an incarnation that is not an earlier one";
 	if (entry_queued(e) != NULL && !queued_is_sound(entry_queued(e)))
 		return "a queued order is out of bounds";
+	if (e->pickup != NULL && !pickup_is_sound(e))
+		return "a pick-up is out of bounds, or of no online order";
 	if (!effects_are_sound(e))
 		return "the slice effects are invalid";
 	if (e->in_shift != NULL && shift_ref_fault(e) != NULL)

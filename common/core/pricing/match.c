@@ -201,7 +201,7 @@ static void find_lines(struct run *run, const struct rule *rule)
 
 enum price_why match_rule(struct run *run, const struct rule *rule)
 {
-	if (!is_time(rule, run->r->at_s))
+	if (!is_time(rule, run->r->at_s) || (rule->has_hours && run->r->is_for_later))
 		return WHY_TIME;
 	if (!is_met(run, rule, NAMES_STORES, run->store) ||
 	    !is_met(run, rule, NAMES_REGIONS, run->region))

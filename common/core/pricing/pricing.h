@@ -240,6 +240,7 @@ struct cart {
 	const char *account_type; /* NULL: "default" */
 	bool birthday, first_purchase;
 	bool is_walk_in; /* only rules with `walk_ins` apply */
+	bool is_for_later; /* the goods are collected later, so no rule with hours applies */
 	bool is_priced; /* by the till itself: no price or promotion applies */
 	const char *const *coupons;
 	size_t n_coupons;

@@ -251,6 +251,36 @@ static bool is_second_choice(const struct till_context *t, const struct sale_lin
 	return l->qty_milli > most(drink->qty_milli, SOLD_PIECE);
 }
 
+static bool has_choice(const struct till_context *t, const struct sale_line *lines, size_t n,
+		       const char *group)
+{
+	for (size_t i = 1; i < n; i++) {
+		const struct article *option = catalog_find(t->catalog, t->store, lines[i].sku);
+
+		if (option == NULL || option->option_for == NULL)
+			break;
+		if (option->option_group != NULL && strcmp(option->option_group, group) == 0)
+			return true;
+	}
+	return false;
+}
+
+bool catalog_has_all_choices(const struct till_context *t, const struct sale_line *lines, size_t n)
+{
+	const struct article *drink = catalog_find(t->catalog, t->store, lines[0].sku);
+
+	for (size_t i = 0; has_rows(t->catalog) && i < t->catalog->n; i++) {
+		const struct article *row = &t->catalog->rows[i];
+
+		if (row->option_group != NULL && row->option_for != NULL && row->is_on_sale &&
+		    is_option_for(row, drink, NULL) &&
+		    catalog_find(t->catalog, t->store, row->sku) == row &&
+		    !has_choice(t, lines, n, row->option_group))
+			return false;
+	}
+	return true;
+}
+
 /* CT20 *drink is the last line that can have options, or NULL. The catalog may lack a till's article. */
 static enum code mark_line(const struct till_context *t, struct sale_line *l,
 			   const struct sale_line **drink, struct till_facts *facts)

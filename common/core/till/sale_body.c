@@ -156,6 +156,7 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 	trib__v1__sale__init(body);
 	body->list_amount = cmd->amount;
 	body->has_is_walk_in = body->is_walk_in = cmd->is_walk_in;
+	body->has_is_for_later = body->is_for_later = cmd->is_for_later;
 	body->account_type = c.account_type;
 	body->tier = c.tier;
 	body->paid_tiers = c.paid_tiers;

@@ -54,6 +54,7 @@ static void sheet_init(struct sheet *s, const struct till_context *t, const Trib
 	c->n_lines = sold_count(b);
 	c->is_priced = sold_is_priced_by_till(b);
 	c->is_walk_in = b->is_walk_in;
+	c->is_for_later = b->is_for_later;
 	c->tier = b->tier;
 	c->paid_tiers = (const char *const *)b->paid_tiers;
 	c->n_paid_tiers = b->n_paid_tiers;

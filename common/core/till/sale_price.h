@@ -5,7 +5,7 @@
  *
  *   inputs   list_amount, each line's article, quantity, amount, min_price and included pieces, and whether
  *            it is an option; coupons, the tenders' types, tier, paid_tiers, account_type, is_birthday,
- *            is_first_purchase, is_amount_priced, is_priced, exhausted, manual_off, rounding
+ *            is_first_purchase, is_amount_priced, is_priced, is_for_later, exhausted, manual_off, rounding
  *   outputs  each line's selling price, net, points and rate; discounts, points_used,
  *            paid_by_points, points_rate, payable, points_earned
  */

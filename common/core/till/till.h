@@ -171,6 +171,7 @@ struct sale_command {
 	int64_t use_points; /* at most */
 	bool allow_partial;
 	bool is_walk_in; /* the account must be that of account_init_none() */
+	bool is_for_later; /* as in the entry */
 	bool has_expected_payable;
 	int64_t expected_payable;
 	struct staff_credit credit;
@@ -364,6 +365,8 @@ struct till_facts {
 		size_t line; /* of a sale, from 0 */
 		const char *sku; /* borrowed from the command; NULL: the sale has no lines */
 	} article;
+	const char *
+		order_refusal; /* the word for why the store takes no such online order; static, or NULL */
 	/* If there is more to say than the code; static or in the arena, or NULL. */
 	const char *param;
 	struct detail detail;
