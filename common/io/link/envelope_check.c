@@ -12,6 +12,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/holdings.h"
 #include "common/core/money.h"
+#include "common/core/pickup.h"
 #include "common/core/run.h"
 #include "common/core/sync.h"
 #include "common/core/till/coupon.h"
@@ -316,6 +317,13 @@ static bool want_code_is_sound(const Trib__V1__Want *w)
 	       is_text(w->code_order, ORDER_NO_MAX);
 }
 
+static bool want_authorization_is_sound(const Trib__V1__Want *w)
+{
+	return online_order_is_number(w->code_order) && money_is_amount(w->code_amount, 0) &&
+	       !w->has_code && !w->has_pin && w->queued_order == NULL && w->card_ask == NULL &&
+	       w->receipt == NULL && w->lot == 0;
+}
+
 bool want_is_sound(const Trib__V1__Want *w)
 {
 	if (!has_len(w->chain, CHAIN_ID_BYTES) || !is_node(w->node, w->incarnation) ||
@@ -327,7 +335,9 @@ bool want_is_sound(const Trib__V1__Want *w)
 		return false;
 	if (!is_optional_text(w->item, LOT_ITEM_MAX) || (w->is_part && w->lot == 0))
 		return false;
-	if (w->has_code ? !want_code_is_sound(w) : w->code_order != NULL)
+	if (w->is_authorized ? !want_authorization_is_sound(w) :
+	    w->has_code      ? !want_code_is_sound(w) :
+			       w->code_order != NULL)
 		return false;
 	if (w->queued_order != NULL &&
 	    (w->queued_order[0] == '\0' || !is_text(w->queued_order, ORDER_NO_MAX) ||
