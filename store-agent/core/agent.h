@@ -301,6 +301,7 @@ struct agent_append {
 	int64_t receipt_refunded; /* the receipt's new sum of refunds */
 	size_t n_payments;
 	const struct store_payment *payments; /* of the entry's order, in their new states (SP2) */
+	const struct online_order *order; /* that the entry has moved (OD2); or NULL */
 	bool sets_pin;
 	struct agent_pin pin; /* its new state */
 	bool is_by_code; /* the command's member code has replaced the PIN (MC3) */
@@ -492,6 +493,7 @@ struct agent {
 	uint32_t entry_format; /* the same */
 	bool forbids_top_ups; /* the same */
 	int64_t queued_limit, queued_per_card_limit; /* the same */
+	struct ordering_settings ordering; /* the same */
 	char held_store[STORE_CODE_MAX]; /* of the answer under way */
 
 	enum agent_link link;
@@ -534,6 +536,13 @@ bool agent_is_online_store(const struct agent *a);
 
 /* Whether the quotas let the store queue orders, and it could have them paid later. */
 bool agent_can_queue(const struct agent *a);
+
+/* When an online order is handed over if it is sold at now_ms, while staff have lengthened the wait by extra_min. */
+int64_t agent_pickup_ms(const struct agent *a, const struct order_command *c, int32_t extra_min,
+			int64_t now_ms);
+
+/* Copy what its sale or redemption says about an online order, which e->pickup marks. */
+void agent_order_read_sale(const Trib__V1__Entry *e, struct online_order *o);
 
 /* Count an entry against ONLINE's daily limit. After agent_init(), pass it the entries of the last business day. */
 void agent_online_count(struct agent *a, const Trib__V1__Entry *e);

@@ -117,7 +117,12 @@ static enum code reverse(const struct agent_case *x)
 
 enum code agent_cancel(const struct agent_case *x)
 {
-	const struct refund_command whole = { .is_cancel = true };
+	const struct order_command *online = x->c->order;
+	const struct refund_command whole = {
+		.is_cancel = true,
+		.reason = online != NULL ? online->reason : NULL,
+		.is_by_merchant = online != NULL && online->cancelled_by != ORDER_BY_CUSTOMER,
+	};
 	const struct agent_loaded *l = x->l;
 	const struct entry_kind *undone = l->receipt != NULL ? kind_of(l->receipt) : NULL;
 	enum code code;

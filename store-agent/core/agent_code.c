@@ -6,6 +6,7 @@
  *                └─> a want with HQ's tag ──> accepted, or a grant ──^
  *                                       └───> anything else ──────> pin_required
  *
+ * HQ's authorisation of an online order takes the same way as a code that has only HQ's tag.
  * docs/internals/members/member-codes.md has the reasons. */
 #include <string.h>
 
@@ -14,7 +15,8 @@
 
 bool agent_has_code_for_pin(const struct agent_command *c, const struct agent_loaded *l)
 {
-	return c->code.has_tags && agent_is_pin_needed(c, l) && l->pin.is_set &&
+	return c->code.has_tags && agent_is_pin_needed(c, l) &&
+	       (l->pin.is_set || c->code.is_authorization) &&
 	       memcmp(c->account, l->account->id, ACCOUNT_ID_BYTES) == 0; /* else it was merged */
 }
 
@@ -37,10 +39,20 @@ static int64_t amount_wanted(enum code decision, const struct till_facts *facts)
 	return agent_code_amount(facts->priced) + (is_partial ? facts->need.amount : 0);
 }
 
+static int64_t amount_to_prove(const struct agent_case *x, enum code decision)
+{
+	if (x->c->verb == AGENT_VERB_TOP_UP)
+		return x->c->top_up.from_balance;
+	return x->c->verb == AGENT_VERB_SALE ? amount_wanted(decision, x->facts) :
+					       agent_order_gift_value(x);
+}
+
 bool agent_has_room_for_code(const struct agent_case *x, int64_t amount)
 {
 	int64_t limit = rules_account_type(x->t->rules, x->l->account->type)->code_limit;
 
+	if (x->c->code.is_authorization) /* only HQ counts it (OD8) */
+		return true;
 	return !x->l->code.is_used && limit > 0 && amount <= limit - x->l->code.paid_today;
 }
 
@@ -92,14 +104,13 @@ enum code agent_judge_code(const struct agent_case *x, enum code decision)
 	const struct agent_want *w = agent_want_find(x->a, x->c);
 	enum pin_found by_hq = w != NULL ? w->pin.found : PIN_UNCHECKED;
 	struct agent_code_use *use = &x->l->code;
-	bool is_top_up = x->c->verb == AGENT_VERB_TOP_UP;
 
 	if (!needs_proof(decision))
 		return decision;
-	if (!is_top_up && x->facts->priced == NULL)
+	if (x->c->verb == AGENT_VERB_SALE && x->facts->priced == NULL)
 		return require_pin(x, false, DETAIL(NULL, NULL));
 	use->is_proof = true;
-	use->amount = is_top_up ? x->c->top_up.from_balance : amount_wanted(decision, x->facts);
+	use->amount = amount_to_prove(x, decision);
 	if (by_hq == PIN_USED_UP || !agent_has_room_for_code(x, use->amount))
 		return require_pin(
 			x, false,
@@ -114,6 +125,9 @@ enum code agent_judge_code(const struct agent_case *x, enum code decision)
 			return decision;
 		if (ask_hq(x))
 			return CODE_PIN_REQUIRED; /* the sale is judged again after HQ's answer */
+		if (x->c->code.is_authorization)
+			return by_hq == PIN_RIGHT && decision != CODE_OK ? decision :
+									   CODE_HQ_UNREACHABLE;
 		if (own_tag(x) != AGENT_TAG_WRONG && agent_may_queue_code(x))
 			return CODE_PIN_UNAVAILABLE;
 	}

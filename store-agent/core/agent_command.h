@@ -18,6 +18,7 @@
 #include "common/core/till/till.h"
 #include "store-agent/core/day_list.h"
 #include "store-agent/core/history.h"
+#include "store-agent/core/online_order.h"
 #include "store-agent/core/queue.h"
 #include "common/core/cards.h"
 
@@ -68,6 +69,7 @@ struct agent_code {
 	bool is_fresh; /* by this host's clock */
 	enum agent_tag store_tag; /* by this host's key */
 	uint32_t time; /* as in the code; with the account, it identifies the code */
+	bool is_authorization; /* there is no code, but HQ has authorised the online order (OD8) */
 };
 
 struct day_sum;
@@ -108,6 +110,29 @@ struct shift_command {
 	bool is_within_drawer; /* refuse to take out more than the expected cash */
 };
 
+/* What a command of the built-in lane for online orders has in addition. */
+struct order_command {
+	int64_t confirmed_ms; /* when the customer did; wall */
+	int64_t pickup_ms; /* 0: as soon as it is made */
+	bool is_gift; /* also in its quote, which is of a sale */
+	bool is_served; /* a manager sells it, whatever the store's terms say (OD4) */
+	enum order_canceller cancelled_by; /* CANCEL */
+	const char *reason; /* CANCEL: a word */
+};
+
+/* The state of the store's ordering, for the sale or quote of one online order. */
+struct order_facts {
+	bool is_paused;
+	bool can_ring; /* a counter's device has lately reported that it can */
+	int32_t n_unpaid; /* orders */
+	int64_t shelf_today; /* fen of the orders that were sold today, unless they ended before Start */
+	int64_t pickup_ms; /* by agent_pickup_ms(); the next four are of this time */
+	int32_t pickup_offset_min, pickup_day;
+	int32_t n_in_quarter; /* sold orders that are not cancelled */
+	uint32_t last_no; /* the highest pick-up number of that day, or 0 */
+	const char *short_sku; /* the command wants more of it than the known level; or NULL */
+};
+
 /* Says that a request must have "day". */
 #define AGENT_DAY_MISSING                                                                           \
 	DETAIL("今天没有这笔订单，但上一营业日有相同的订单号，请注明是哪个营业日",                  \
@@ -139,6 +164,8 @@ struct agent_command {
 	bool is_day_missing; /* CANCEL: the number may mean an order of the day before */
 	bool is_quote; /* only return what the order would do; order_no and key are NULL */
 	enum queue_role queue; /* SALE */
+	const struct order_command
+		*order; /* SALE, REDEMPTION, CANCEL of an online order; else NULL */
 	bool may_void_payments; /* CANCEL of a draft, which has no rights: its employee has STAFF_REFUND */
 	bool accepts_pending; /* SALE: it may use a store payment that has no result yet */
 	/* NULL: CANCEL, CLOSE_DAY, a walk-in sale, or if account is set; REFUND may lack both */
@@ -298,6 +325,9 @@ struct agent_loaded {
 		queued; /* of a sale or its cancel. The core sets it when it queues the sale */
 	size_t n_payments;
 	struct store_payment *payments; /* of the order. The core uses or voids them with its entry */
+	struct online_order
+		order; /* that has the command's number or its receipt. The core moves it */
+	struct order_facts orders; /* SALE and REDEMPTION with `order` */
 	struct queue_sums queue_sums; /* QUEUE_ROLE_OFFER */
 	struct queue_card queue_card; /* any role, and RETURN */
 	const int64_t

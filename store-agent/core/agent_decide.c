@@ -126,10 +126,12 @@ static enum agent_keeps keeps_of(enum agent_verb v)
 }
 
 static enum code append(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
-			const struct till_context *t, Trib__V1__Entry *e,
-			const struct till_facts *facts, struct agent_effects *out)
+			const struct till_context *t, Trib__V1__Entry *e, struct till_facts *facts,
+			struct agent_effects *out)
 {
-	enum code code = c->is_counter ? agent_count_cash(a, &l->shift, e) : CODE_OK;
+	const struct agent_case of = { a, c, l, t, e, facts, out };
+	enum code code = c->is_counter ? agent_count_cash(a, &l->shift, e) :
+					 agent_order_add_pickup(&of);
 	struct agent_append *x;
 
 	if (code != CODE_OK)
@@ -153,8 +155,9 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 	payment_end_order(a, c, l);
 	x->n_payments = l->n_payments;
 	x->payments = l->payments;
+	agent_order_on_entry(&of, x);
 	append_pin(c, l, x);
-	x->is_by_code = l->code.is_proof;
+	x->is_by_code = l->code.is_proof && !c->code.is_authorization;
 	x->code_amount = 0;
 	if (x->is_by_code)
 		x->code_amount = c->verb == AGENT_VERB_SALE ? agent_code_amount(e->sale) :
@@ -292,7 +295,10 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 	assert(e != NULL);
 	agent_header_fill(a, c, &t, e);
 	agent_name_card(c, l, e);
+	agent_order_context(&(struct agent_case){ a, c, l, &t, e, &facts, out }, &t);
 	code = agent_admit(a, c, l, &facts);
+	if (code == CODE_OK)
+		code = agent_order_admit(&(struct agent_case){ a, c, l, &t, e, &facts, out });
 	if (code == CODE_OK)
 		code = payment_judge_order(c, l, NULL, &facts);
 	if (code == CODE_OK) {
@@ -341,6 +347,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	Trib__V1__Sale *body = NULL;
 	struct till_context t;
 	struct agent_answer *x;
+	const struct agent_case of = { a, c, l, &t, NULL, &facts, out };
 	enum code code = CODE_UNKNOWN_CARD;
 	bool needs_pin;
 
@@ -349,6 +356,11 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	t.budgets = &l->budgets;
 	t.prices = &l->prices;
 	t.may_fetch = a->link == AGENT_LINK_OPEN;
+	agent_order_context(&of, &t);
+	if (agent_order_admit(&of) != CODE_OK) {
+		refuse_with(a, c, l, CODE_NO_RULE, &facts, out);
+		return;
+	}
 	if (agent_judge_card(c, l) != CODE_OK && agent_want_once(a, c, l->named, false, out))
 		return;
 	if (agent_want_memberships(a, c, l, out))
@@ -358,8 +370,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	else if (agent_want_more(a, c, l, &t, code, &facts, out))
 		return;
 	else
-		code = agent_queue_quote(&(struct agent_case){ a, c, l, &t, NULL, &facts, out },
-					 &body);
+		code = agent_queue_quote(&of, &body);
 	if ((code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED || code == CODE_PAUSED ||
 	     code == CODE_COUPON_UNAVAILABLE) &&
 	    agent_want_once(a, c, l->account->id, false, out))
@@ -367,9 +378,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	if ((code == CODE_INSUFFICIENT_HERE || code == CODE_POINTS_SHORT) &&
 	    agent_want_totals(a, c, l, out))
 		return;
-	needs_pin =
-		body != NULL && agent_is_pin_needed(c, l) &&
-		!agent_may_code_pay(&(struct agent_case){ a, c, l, &t, NULL, &facts, out }, code);
+	needs_pin = body != NULL && agent_is_pin_needed(c, l) && !agent_may_code_pay(&of, code);
 	/* The sale itself will ask HQ for what is elsewhere. */
 	if (code == CODE_INSUFFICIENT_HERE && a->link == AGENT_LINK_OPEN &&
 	    facts.total - (facts.package.other != NULL ? facts.package.other->out_of_reach : 0) >=
@@ -379,8 +388,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	    l->account->elsewhere.points >= facts.need.amount)
 		code = facts.total >= sold_by_card(body) ? CODE_OK : CODE_INSUFFICIENT_HERE;
 	if (body != NULL && c->is_for_online) {
-		enum code lane = agent_online_judge_sale(
-			&(struct agent_case){ a, c, l, &t, NULL, &facts, out });
+		enum code lane = agent_online_judge_sale(&of);
 
 		code = lane != CODE_OK ? lane : code;
 	}
@@ -389,6 +397,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		out->list[0].answer.keep_key = false;
 		return;
 	}
+	code = agent_order_judge_price(&of, body, code);
 	if (agent_judge_card(c, l) != CODE_OK)
 		code = agent_judge_card(c, l);
 	if (code == CODE_OK)

@@ -313,6 +313,8 @@ static void answer_receipt_recall(struct agent *a, const struct agent_command *c
 		why = TRIB__V1__RECALL_REFUSAL__RECALL_HANDED_OVER;
 	else if (of->body_case != TRIB__V1__ENTRY__BODY_SALE || l->is_walk_in)
 		why = TRIB__V1__RECALL_REFUSAL__RECALL_NOTHING_FREE; /* these receipts stay here */
+	else if (l->order.number[0] != '\0' && online_order_is_open(&l->order))
+		why = TRIB__V1__RECALL_REFUSAL__RECALL_NOTHING_FREE; /* OD6 */
 	else if (is_too_late(a, t, &end))
 		why = TRIB__V1__RECALL_REFUSAL__RECALL_TOO_LATE;
 	if (why != TRIB__V1__RECALL_REFUSAL__RECALL_REFUSAL_NONE) {

@@ -313,4 +313,25 @@ static inline void agent_bytes_set(protobuf_c_boolean *has, ProtobufCBinaryData 
 /* The event under way, by the time that dates entries. */
 struct agent_moment agent_moment_now(const struct agent *a, int64_t wall_ms);
 
+/* ---- agent_ordering.c ---- */
+
+/* Change the context in which the command is decided, if it is of an online order. */
+void agent_order_context(const struct agent_case *x, struct till_context *t);
+
+/* Judge any command by its online order, and such an order's own sale by the store's terms. */
+enum code agent_order_admit(const struct agent_case *x);
+
+/* Judge the shelf amount of an online order that is priced, or of a gift. Returns `code` if that allows it. */
+enum code agent_order_judge_price(const struct agent_case *x, const Trib__V1__Sale *priced,
+				  enum code code);
+
+/* The price of the article that the command redeems, in fen. */
+int64_t agent_order_gift_value(const struct agent_case *x);
+
+/* Add the pick-up to the decided entry, if it sells an online order. */
+enum code agent_order_add_pickup(const struct agent_case *x);
+
+/* The entry is appended: move the online order that it concerns. */
+void agent_order_on_entry(const struct agent_case *x, struct agent_append *append);
+
 #endif

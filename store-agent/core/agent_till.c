@@ -16,6 +16,7 @@
  *   the day is being summed             order_in_progress
  *   state of the host                   see agent_gate.c
  *   witness                             refused, for verbs that may pay out
+ *   its online order                    see online_order.h
  *   the order's store payments          see payment.h
  *   the gateway's payment is used       order_conflict, at a lane for `online`
  *   the verb's own decision             an entry, or a refusal that changes nothing
@@ -223,7 +224,7 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 	if (l->queued.order_no != NULL && out->list[0].kind == AGENT_DO_ANSWER)
 		out->list[0].answer.queue.result = agent_queue_result(a, l, &out->list[0].answer);
 	agent_want_forget(a, c);
-	if (c->queue != QUEUE_ROLE_SEND)
+	if (c->request != AGENT_NO_REQUEST)
 		a->pending[a->n_pending++] = c->request; /* E2 */
 }
 

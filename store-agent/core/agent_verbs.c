@@ -71,9 +71,12 @@ static enum code top_up(const struct agent_case *x)
 
 static enum code sell(const struct agent_case *x, struct till_facts *facts)
 {
+	enum code code;
+
 	if (agent_is_from_queue(x->c))
 		return agent_queue_sell(x, facts);
-	return sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, facts);
+	code = sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, facts);
+	return agent_order_judge_price(x, facts->priced, code);
 }
 
 static enum code sale(const struct agent_case *x)
@@ -112,16 +115,27 @@ static enum code refund(const struct agent_case *x)
 
 /* ---- redemption ---- */
 
-static enum code redemption(const struct agent_case *x)
+static enum code redeem(const struct agent_case *x, struct till_facts *facts)
 {
 	struct redemption_command cmd = x->c->redemption;
-	enum code code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+	enum code code = CODE_OK;
 
-	if (code == CODE_OK && cmd.is_by_catalog)
-		code = catalog_find_points(x->t, &x->c->redemption, &cmd.points, x->facts);
-	if (code != CODE_OK)
-		return code;
-	return redemption_decide(x->t, x->l->account, &cmd, &x->a->arena, x->e, x->facts);
+	if (cmd.is_by_catalog)
+		code = catalog_find_points(x->t, &x->c->redemption, &cmd.points, facts);
+	if (code == CODE_OK)
+		code = redemption_decide(x->t, x->l->account, &cmd, &x->a->arena, x->e, facts);
+	return agent_order_judge_price(x, NULL, code);
+}
+
+/* No member code replaces the PIN here, but HQ's authorisation of an online order does. */
+static enum code redemption(const struct agent_case *x)
+{
+	enum code code;
+
+	if (x->c->code.is_authorization)
+		return with_pin(x, redeem);
+	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+	return code == CODE_OK ? redeem(x, x->facts) : code;
 }
 
 static void redemption_want(const struct agent_command *c, const struct till_context *t,

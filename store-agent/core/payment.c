@@ -8,6 +8,7 @@
 #define SOON_MS 1000
 #define SELDOM_MS 60000
 #define PENDING_SOON_ASKS 120 /* no cashier waits longer */
+#define ONLINE_SOON_ASKS 3
 #define VOIDED_SOON_ASKS 30 /* WeChat Pay reverses a payment only after 15 seconds */
 
 #define TO(state) (1u << PAYMENT_##state)
@@ -258,6 +259,9 @@ uint32_t payment_pause_ms(const struct store_payment *p, unsigned n_asked)
 {
 	switch (p->state) {
 	case PAYMENT_PENDING:
+		if (p->lane ==
+		    ONLINE_ORDER_LANE) /* trib-crm requests a question when it has a result */
+			return n_asked < ONLINE_SOON_ASKS ? SOON_MS : SELDOM_MS;
 		return n_asked < PENDING_SOON_ASKS ? SOON_MS : SELDOM_MS;
 	case PAYMENT_PAID: /* a restored HQ may have lost it, and a restored host its end */
 		return SELDOM_MS;
