@@ -174,6 +174,7 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	check_upgrade(s);
 	has_more = holdings_run_step(s);
 	has_more |= !d->is_stopping && queue_sender_step(s);
+	has_more |= !d->is_stopping && order_runner_step(s);
 	turn_end(s);
 	if (s->acks.is_proof_new) /* if the disk is full, on_tick() tries again */
 		keep_acks(s);
@@ -381,6 +382,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	page_scan_start(&s->scan, loop, journal_database(s->journal), false);
 	member_sync_start(s);
 	payment_sender_start(s);
+	order_runner_start(s);
 	printers_start(s, &settings->printer);
 	log_event(LOG_LEVEL_NOTICE, "started", "store=%s incarnation=%u seq=%llu port=%u",
 		  s->identity.agent.store, s->identity.agent.incarnation,
@@ -417,6 +419,7 @@ void daemon_close(struct daemon *d)
 	listeners_close(&d->api.listeners);
 	uplink_close(s);
 	queue_sender_finish(&d->api.sender);
+	order_runner_finish(s);
 	journal_close(s->journal);
 	rule_cache_finish(&s->rules);
 	quotes_finish(&d->api.quotes);

@@ -109,6 +109,8 @@ static void put_listed(void *ctx, const struct store_payment *p)
 {
 	struct listing *x = ctx;
 
+	if (p->lane == ONLINE_ORDER_LANE && !x->has_all_states) /* the board shows its order */
+		return;
 	if ((x->has_all_states || payment_is_unused(p)) && x->n++ < LISTED_MAX)
 		put_payment(x->store, p, x->w);
 }

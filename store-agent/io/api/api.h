@@ -8,6 +8,7 @@
 #include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/day_close.h"
 #include "store-agent/io/api/lanes.h"
+#include "store-agent/io/api/order_runner.h"
 #include "store-agent/io/api/payment_sender.h"
 #include "store-agent/io/api/printers.h"
 #include "store-agent/io/api/queue_sender.h"
@@ -37,6 +38,7 @@ struct api {
 	struct quotes quotes;
 	struct queue_sender sender;
 	struct payment_sender payments;
+	struct order_runner orders;
 	struct day_close day_close;
 	struct unanswered unanswered;
 	struct verify verify;

@@ -75,12 +75,13 @@ static void drop(struct open_payment *o)
 	free(o);
 }
 
-/* SP1 Read the payment as it is on disk, and answer the till that waits for it. */
+/* SP1 Read the payment as it is on disk, and answer the till that waits for it. A till's payment was committed, and
+ * none is deleted. But the disk may have been too full for that of an online order, which then counts as ended. */
 static void read_and_answer(struct open_payment *o, struct store_payment *ret)
 {
 	turn_end(o->store);
 	if (!journal_read_payment(o->store->journal, o->ref, ret))
-		abort(); /* it was committed, and no payment is deleted */
+		*ret = (struct store_payment){ .state = PAYMENT_ENDED };
 	if (o->waiting != NULL)
 		answer_payment(o->store, o->waiting, ret);
 	o->waiting = NULL;
@@ -174,10 +175,34 @@ void payment_sender_charge(struct store *s, const char *ref, const char *code, b
 	wake_in(o, TILL_WAIT_MS);
 }
 
+int payment_sender_open(struct store *s, const struct store_payment *p)
+{
+	if (*find(s, p->ref) == NULL)
+		(void)add(s, p->ref, PAYMENT_PENDING);
+	return journal_put_payment(s->journal, p);
+}
+
+static void hurry(void *s, const struct store_payment *p)
+{
+	struct open_payment *o = *find(s, p->ref);
+
+	if (o == NULL || p->state != PAYMENT_PENDING)
+		return;
+	o->due_ms = 0;
+	wake_in(o, 0);
+}
+
+void payment_sender_hurry(struct store *s, const char *order_no)
+{
+	journal_each_payment(s->journal, order_no, hurry, s);
+}
+
 int payment_sender_save(struct store *s, const struct store_payment *p)
 {
 	struct open_payment *o = *find(s, p->ref);
 
+	if (p->lane == ONLINE_ORDER_LANE)
+		order_runner_wake(s);
 	if (o != NULL)
 		wake_in(o, 0);
 	return journal_put_payment(s->journal, p);

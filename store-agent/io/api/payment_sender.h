@@ -28,6 +28,13 @@ void payment_sender_stop(struct store *s);
 void payment_sender_charge(struct store *s, const char *ref, const char *code, bool is_new,
 			   struct http_request *http);
 
+/* Write the new payment of an online order in the turn's transaction. The first question about it, after the commit,
+ * lets trib-crm give the customer a link. Returns as journal_put_payment(). */
+int payment_sender_open(struct store *s, const struct store_payment *p);
+
+/* Ask about the pending payment of the online order with this number now, if it has one. */
+void payment_sender_hurry(struct store *s, const char *order_no);
+
 /* Write the payment's new state in the turn's transaction. What follows from it is sent after the commit.
  * Returns as journal_put_payment(). */
 int payment_sender_save(struct store *s, const struct store_payment *p);

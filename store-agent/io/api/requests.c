@@ -61,6 +61,7 @@ void requests_judge_held(struct store *s, const struct agent_command *c)
 		return;
 	if (r == s->api->sender.sending)
 		s->api->sender.sending = NULL;
+	order_runner_forget(s, r);
 	command_destroy(r);
 }
 
@@ -222,10 +223,16 @@ static void load_code_use(struct store *s, const struct agent_command *c)
 
 void requests_load(struct store *s, const struct agent_command *c)
 {
-	struct journal_loaded *l = journal_load(s->journal, c);
-	struct agent_event ev = { .kind = AGENT_EV_LOADED,
-				  .loaded = { .command = c, .with = &l->core } };
+	bool sells_online = c->order != NULL && c->verb != AGENT_VERB_CANCEL;
+	struct agent_event ev = { .kind = AGENT_EV_LOADED, .loaded.command = c };
+	struct journal_loaded *l;
 
+	if (sells_online)
+		order_runner_sum_stock(s);
+	l = journal_load(s->journal, c);
+	ev.loaded.with = &l->core;
+	if (sells_online)
+		order_runner_load(s, c, &l->core.orders);
 	recheck_pin(c, l);
 	/* SF7 A typed PIN shows that the owner agrees, but only if the account has one. */
 	if (agent_is_from_queue(c) && !c->sale.is_walk_in &&
@@ -243,7 +250,7 @@ void requests_load(struct store *s, const struct agent_command *c)
 	if (l->core.has_account && l->core.receipt != NULL &&
 	    entry_membership(l->core.receipt) != NULL)
 		load_queued_savings(s, c, l->core.account);
-	if (agent_is_purchase(c) && c->code.has_tags)
+	if (agent_is_purchase(c) && c->code.has_tags && !c->code.is_authorization)
 		load_code_use(s, c);
 	s->api->requests.loaded = l;
 	(void)store_step(s, &ev);
@@ -322,6 +329,7 @@ void requests_append(struct store *s, const struct agent_append *x)
 	if (x->keeps != AGENT_KEEPS_NOTHING)
 		command_reader_of(x->command)->answer(s, x, w);
 	if (journal_append(s->journal, x, w->data, w->len) < 0 || save_payments(s, x) < 0 ||
+	    (x->order != NULL && order_runner_append(s, x) < 0) ||
 	    (x->is_new_account && keep_new_account(s, x) < 0)) {
 		s->is_turn_broken = true;
 		return;
@@ -526,8 +534,10 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 
 	if (is_sent || x->queue.result == QUEUE_ENDED_BEFORE)
 		queue_sender_on_answer(s, x, &s->api->requests.loaded->core.queued);
-	if (!is_sent)
+	if (x->command->request != AGENT_NO_REQUEST)
 		answer_till(s, x);
+	else if (!is_sent)
+		order_runner_on_answer(s, x);
 }
 
 static void note_delivery(struct store *s, const struct request *q)

@@ -4,6 +4,7 @@
 #ifndef TRIB_STORE_ROUTES_H
 #define TRIB_STORE_ROUTES_H
 
+#include "common/core/till/store_payment.h"
 #include "common/io/http/http_server.h"
 #include "common/io/http/json_body.h"
 #include "common/io/order_name.h"
@@ -75,6 +76,9 @@ struct command_reader {
 	struct stock_request *stock; /* owned */
 	const char *coupons[SALE_MAX_COUPONS];
 	struct tender tenders[SALE_MAX_TENDERS];
+	struct order_command order; /* of an online order */
+	char payment_ref[STORE_PAYMENT_REF_BYTES]; /* the same */
+	json_int_t quote_id; /* the same: trib-crm's */
 	char unlisted_staff[64]; /* see the command's */
 	char of_store[STORE_CODE_MAX], of_name[ORDER_NAME_BYTES];
 	const char *number; /* of the order, as the till sent it; NULL: there is none */
@@ -220,69 +224,77 @@ enum who {
 };
 
 /* Every call of the API: method, path, who may call it, and its handler. */
-#define ROUTES(X)                                                              \
-	X("POST", "/v1/sales", WHO_SELL, handle_sales)                         \
-	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                   \
-	X("POST", "/v1/top-up-quotes", WHO_OFFERS, handle_top_up_quotes)       \
-	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                   \
-	X("POST", "/v1/refund-quotes", WHO_REFUND_QUOTE, handle_refund_quotes) \
-	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                       \
-	X("POST", "/v1/payments", WHO_PAYMENT, handle_payment_charge)          \
-	X("GET", "/v1/payments", WHO_READER, handle_payments)                  \
-	X("GET", "/v1/payments/{}", WHO_READER, handle_payment)                \
-	X("POST", "/v1/payments/{}/void", WHO_PAYMENT, handle_payment_void)    \
-	X("POST", "/v1/cards", WHO_SELL, handle_cards)                         \
-	X("POST", "/v1/cards/search", WHO_READER, handle_search)               \
-	X("GET", "/v1/privacy-notice", WHO_READER, handle_privacy_notice)      \
-	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)           \
-	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)       \
-	X("POST", "/v1/cards/replace", WHO_MANAGER, handle_card_replace)       \
-	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)             \
-	X("POST", "/v1/cards/pause", WHO_MANAGER, handle_card_pause)           \
-	X("POST", "/v1/cards/resume", WHO_MANAGER, handle_card_resume)         \
-	X("POST", "/v1/cards/extend", WHO_MANAGER, handle_card_extend)         \
-	X("POST", "/v1/cards/transfer", WHO_MANAGER, handle_card_transfer)     \
-	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)           \
-	X("POST", "/v1/cards/phone", WHO_MANAGER, handle_card_phone)           \
-	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)               \
-	X("POST", "/v1/coupons/claim", WHO_SELL, handle_coupon_claim)          \
-	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)      \
-	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)           \
-	X("GET", "/v1/queued-orders", WHO_READER, handle_queued_orders)        \
-	X("POST", "/v1/queued-orders/{}/settle", WHO_MANAGER, handle_settle)   \
-	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)            \
-	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)                \
-	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities)  \
-	X("GET", "/v1/stock", WHO_STOCK, handle_stock_levels)                  \
-	X("POST", "/v1/stock", WHO_STOCK, handle_stock)                        \
-	X("GET", "/v1/catalog", WHO_OFFERS, handle_catalog)                    \
-	X("GET", "/v1/orders/{}", WHO_ORDER, handle_order)                     \
-	X("GET", "/v1/orders", WHO_READER, handle_orders)                      \
-	X("GET", "/v1/receipts/{}", WHO_READER, handle_receipt)                \
-	X("GET", "/v1/health", WHO_PAIRED, handle_health)                      \
-	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                       \
-	X("GET", "/v1/openapi.json", WHO_ANY, handle_openapi)                  \
-	X("POST", "/v1/pair", WHO_ANY, handle_pair)                            \
-	X("POST", "/v1/lanes/pair", WHO_PAIRER, handle_lanes_pair)             \
-	X("GET", "/v1/lanes", WHO_PAIRER, handle_lanes_list)                   \
-	X("DELETE", "/v1/lanes/{}", WHO_PAIRER, handle_lanes_revoke)           \
-	X("GET", "/v1/session", WHO_COUNTER, handle_session)                   \
-	X("POST", "/v1/session", WHO_COUNTER, handle_sign_in)                  \
-	X("DELETE", "/v1/session", WHO_COUNTER, handle_sign_out)               \
-	X("PUT", "/v1/staff/{}/pin", WHO_EMPLOYEE, handle_staff_pin)           \
-	X("POST", "/v1/shifts", WHO_EMPLOYEE, handle_shifts)                   \
-	X("GET", "/v1/days/{}", WHO_TOTALS, handle_day)                        \
-	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                    \
-	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)             \
-	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)        \
-	X("POST", "/v1/hq-calls", WHO_EMPLOYEE, handle_hq_call)                \
-	X("POST", "/v1/print", WHO_EMPLOYEE, handle_print)                     \
-	X("GET", "/v1/printer", WHO_EMPLOYEE, handle_printer)                  \
-	X("PUT", "/v1/printer", WHO_EMPLOYEE, handle_printer_set)              \
-	X("PUT", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip_save)               \
-	X("GET", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip)                    \
-	X("DELETE", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip_discard)         \
-	X("GET", "/v1/journal", WHO_ADMIN, handle_journal)                     \
+#define ROUTES(X)                                                                            \
+	X("POST", "/v1/sales", WHO_SELL, handle_sales)                                       \
+	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                                 \
+	X("POST", "/v1/top-up-quotes", WHO_OFFERS, handle_top_up_quotes)                     \
+	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                                 \
+	X("POST", "/v1/refund-quotes", WHO_REFUND_QUOTE, handle_refund_quotes)               \
+	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                                     \
+	X("POST", "/v1/payments", WHO_PAYMENT, handle_payment_charge)                        \
+	X("GET", "/v1/payments", WHO_READER, handle_payments)                                \
+	X("GET", "/v1/payments/{}", WHO_READER, handle_payment)                              \
+	X("POST", "/v1/payments/{}/void", WHO_PAYMENT, handle_payment_void)                  \
+	X("POST", "/v1/cards", WHO_SELL, handle_cards)                                       \
+	X("POST", "/v1/cards/search", WHO_READER, handle_search)                             \
+	X("GET", "/v1/privacy-notice", WHO_READER, handle_privacy_notice)                    \
+	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)                         \
+	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)                     \
+	X("POST", "/v1/cards/replace", WHO_MANAGER, handle_card_replace)                     \
+	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)                           \
+	X("POST", "/v1/cards/pause", WHO_MANAGER, handle_card_pause)                         \
+	X("POST", "/v1/cards/resume", WHO_MANAGER, handle_card_resume)                       \
+	X("POST", "/v1/cards/extend", WHO_MANAGER, handle_card_extend)                       \
+	X("POST", "/v1/cards/transfer", WHO_MANAGER, handle_card_transfer)                   \
+	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)                         \
+	X("POST", "/v1/cards/phone", WHO_MANAGER, handle_card_phone)                         \
+	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)                             \
+	X("POST", "/v1/coupons/claim", WHO_SELL, handle_coupon_claim)                        \
+	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)                    \
+	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)                         \
+	X("GET", "/v1/queued-orders", WHO_READER, handle_queued_orders)                      \
+	X("POST", "/v1/queued-orders/{}/settle", WHO_MANAGER, handle_settle)                 \
+	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)                          \
+	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)                              \
+	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities)                \
+	X("GET", "/v1/stock", WHO_STOCK, handle_stock_levels)                                \
+	X("POST", "/v1/stock", WHO_STOCK, handle_stock)                                      \
+	X("GET", "/v1/catalog", WHO_OFFERS, handle_catalog)                                  \
+	X("GET", "/v1/orders/{}", WHO_ORDER, handle_order)                                   \
+	X("GET", "/v1/orders", WHO_READER, handle_orders)                                    \
+	X("GET", "/v1/receipts/{}", WHO_READER, handle_receipt)                              \
+	X("GET", "/v1/health", WHO_PAIRED, handle_health)                                    \
+	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                                     \
+	X("GET", "/v1/openapi.json", WHO_ANY, handle_openapi)                                \
+	X("POST", "/v1/pair", WHO_ANY, handle_pair)                                          \
+	X("POST", "/v1/lanes/pair", WHO_PAIRER, handle_lanes_pair)                           \
+	X("GET", "/v1/lanes", WHO_PAIRER, handle_lanes_list)                                 \
+	X("DELETE", "/v1/lanes/{}", WHO_PAIRER, handle_lanes_revoke)                         \
+	X("GET", "/v1/session", WHO_COUNTER, handle_session)                                 \
+	X("POST", "/v1/session", WHO_COUNTER, handle_sign_in)                                \
+	X("DELETE", "/v1/session", WHO_COUNTER, handle_sign_out)                             \
+	X("PUT", "/v1/staff/{}/pin", WHO_EMPLOYEE, handle_staff_pin)                         \
+	X("POST", "/v1/shifts", WHO_EMPLOYEE, handle_shifts)                                 \
+	X("GET", "/v1/days/{}", WHO_TOTALS, handle_day)                                      \
+	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                                  \
+	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)                           \
+	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)                      \
+	X("GET", "/v1/bell", WHO_COUNTER, handle_bell)                                       \
+	X("GET", "/v1/board", WHO_EMPLOYEE, handle_board)                                    \
+	X("PUT", "/v1/board", WHO_EMPLOYEE, handle_board_settings)                           \
+	X("POST", "/v1/online-orders/{}/start", WHO_EMPLOYEE, handle_online_order_start)     \
+	X("POST", "/v1/online-orders/{}/ready", WHO_EMPLOYEE, handle_online_order_ready)     \
+	X("POST", "/v1/online-orders/{}/collect", WHO_EMPLOYEE, handle_online_order_collect) \
+	X("POST", "/v1/online-orders/{}/cancel", WHO_EMPLOYEE, handle_online_order_cancel)   \
+	X("POST", "/v1/online-orders/{}/serve", WHO_EMPLOYEE, handle_online_order_serve)     \
+	X("POST", "/v1/hq-calls", WHO_EMPLOYEE, handle_hq_call)                              \
+	X("POST", "/v1/print", WHO_EMPLOYEE, handle_print)                                   \
+	X("GET", "/v1/printer", WHO_EMPLOYEE, handle_printer)                                \
+	X("PUT", "/v1/printer", WHO_EMPLOYEE, handle_printer_set)                            \
+	X("PUT", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip_save)                             \
+	X("GET", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip)                                  \
+	X("DELETE", "/v1/slips/{}", WHO_EMPLOYEE, handle_slip_discard)                       \
+	X("GET", "/v1/journal", WHO_ADMIN, handle_journal)                                   \
 	X("POST", "/v1/journal/verify", WHO_ADMIN, handle_journal_verify)
 
 #define X(method, pattern, who, handle) void handle(struct call *call);

@@ -323,6 +323,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		 l->core.by_order.verb != AGENT_VERB_STOCK)
 		journal_load_receipt(j, l->core.by_order.seq);
 	journal_load_history(j, c);
+	journal_load_online_order(j, c);
 	if (c->queue != QUEUE_ROLE_NONE || c->verb == AGENT_VERB_RETURN)
 		journal_load_queue(j, c);
 	if (l->core.has_account && needs_memberships(c, &j->account))

@@ -520,6 +520,30 @@
 		       "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) "          \
 		       "ON CONFLICT (ref) DO UPDATE SET reason = ?9, state = ?10, "                \
 		       "voided_lane = ?11, voided_by = ?12, voided_seq = ?13")                     \
+	X(ONLINE_ORDER_GET, "SELECT * FROM online_order WHERE number = ?1")                        \
+	X(ONLINE_ORDER_DATA, "SELECT data FROM online_order WHERE number = ?1")                    \
+	X(ONLINE_ORDER_OF_SALE,                                                                    \
+	  "SELECT * FROM online_order WHERE sale_incarnation = ?1 AND sale_seq = ?2")              \
+	X(ONLINE_ORDER_OPEN, "SELECT * FROM online_order WHERE state <= 3 ORDER BY pickup_ms")     \
+	X(ONLINE_ORDER_UNREPORTED,                                                                 \
+	  "SELECT * FROM online_order WHERE reported <> version ORDER BY confirmed_ms")            \
+	X(ONLINE_ORDER_ENDED, "SELECT * FROM online_order INDEXED BY online_order_ended "          \
+			      "WHERE state > 3 AND sale_seq > 0 ORDER BY ended_ms DESC LIMIT 100") \
+	X(ONLINE_ORDER_PUT,                                                                        \
+	  "REPLACE INTO online_order VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, "  \
+	  "?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24, ?25, ?26, ?27, "            \
+	  "coalesce(?28, (SELECT data FROM online_order WHERE number = ?1), '{}'))")               \
+	X(ONLINE_ORDER_FORGET,                                                                     \
+	  "DELETE FROM online_order INDEXED BY online_order_ended WHERE state > 3 AND "            \
+	  "(ended_ms < ?1 OR sale_seq = 0 AND ended_ms < (SELECT ended_ms FROM online_order "      \
+	  "WHERE state > 3 AND sale_seq = 0 ORDER BY ended_ms DESC LIMIT 1 OFFSET ?2))")           \
+	/* 6 is cancelled. Such an order gives back its share, unless it was started. */           \
+	X(ONLINE_ORDER_COUNT,                                                                      \
+	  "SELECT (SELECT count(*) FROM online_order WHERE state <= 3 AND state = 0), "            \
+	  "(SELECT total(shelf) FROM online_order "                                                \
+	  "WHERE sale_day = ?1 AND (state <> 6 OR started_lane > 0)), "                            \
+	  "count(*) FILTER (WHERE state <> 6 AND pickup_ms >= ?3 AND pickup_ms < ?4), "            \
+	  "max(pickup_no) FROM online_order WHERE pickup_day = ?2")                                \
 	X(META_PUT, "INSERT INTO meta (name, value) VALUES (?1, ?2) "                              \
 		    "ON CONFLICT (name) DO UPDATE SET value = excluded.value")                     \
 	X(META_GET, "SELECT value FROM meta WHERE name = ?1")
@@ -763,5 +787,8 @@ void journal_load_queued_goods(struct journal *j, const Trib__V1__Stock *count);
 
 /* Take the order that the entry ends out of the queue (SF5). */
 int MUST_CHECK journal_end_queued(struct journal *j, const Trib__V1__Entry *e);
+
+/* Load the online order that has the command's number, or whose sale the loaded receipt is or refunds. */
+void journal_load_online_order(struct journal *j, const struct agent_command *c);
 
 #endif

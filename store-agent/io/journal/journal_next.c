@@ -26,8 +26,10 @@ static const struct table {
 	{ "shift", UNREAD(SHIFTS), "*", "" },
 	{ "shift_entry", UNREAD(SHIFTS), "*", "" },
 	{ "shift_tender", UNREAD(SHIFTS), "*", "" },
-	/* A paid payment becomes pending: it may have been used or voided since, which trib-crm knows. */
-	{ "payment", UNREAD(DRAFTS), JOURNAL_PAYMENT_FIELDS ", iif(state = 1, 0, state) AS state",
+	/* A paid payment becomes pending: it may have been used or voided since, which trib-crm knows. That of an
+	 * online order is voided, because only sold orders come to the next incarnation (OD7). */
+	{ "payment", UNREAD(DRAFTS),
+	  JOURNAL_PAYMENT_FIELDS ", iif(lane = 10000, 2, iif(state = 1, 0, state)) AS state",
 	  "WHERE state <= 2" },
 	{ "ambiguous_txn", UNREAD(OTHER), "*", "" },
 	{ "printer", UNREAD(OTHER), "*", "" },
@@ -50,8 +52,11 @@ static const struct table {
 	  "WHERE account IN (SELECT account FROM member_change JOIN account USING (account))" },
 	{ "member_change", UNREAD(MEMBERS), "account, sealed", "" },
 	/* See turn/formats.h and api/lanes.c. */
-	{ "meta", UNREAD(OTHER), "*", "WHERE name GLOB 'confirmed_*' OR name = 'last_counter'" },
+	{ "meta", UNREAD(OTHER), "*",
+	  "WHERE name GLOB 'confirmed_*' OR name IN ('last_counter', 'board_starts')" },
 };
+
+_Static_assert(ONLINE_ORDER_LANE == 10000, "as the table has it");
 
 /* Takes sql. NULL: the database is damaged. */
 static sqlite3_stmt *prepare(sqlite3 *db, char *sql)

@@ -494,6 +494,44 @@ CREATE INDEX payment_of_order ON payment (order_no);
 CREATE INDEX payment_open ON payment (at_ms) WHERE state <= 2;
 CREATE INDEX payment_voided ON payment (voided_lane, voided_seq) WHERE voided_lane > 0;
 
+-- online_order: as in struct online_order (online_order.h), with the `data` of journal_ordering.h.
+CREATE TABLE online_order (
+  number TEXT NOT NULL UNIQUE,
+  reason TEXT NOT NULL,
+  state INTEGER NOT NULL CHECK (state BETWEEN 0 AND 7),
+  version INTEGER NOT NULL,
+  reported INTEGER NOT NULL,
+  is_gift INTEGER NOT NULL,
+  is_later INTEGER NOT NULL,
+  is_inherited INTEGER NOT NULL,
+  confirmed_ms INTEGER NOT NULL,
+  sold_ms INTEGER NOT NULL,
+  started_ms INTEGER NOT NULL,
+  ready_ms INTEGER NOT NULL,
+  ended_ms INTEGER NOT NULL,
+  pickup_ms INTEGER NOT NULL,
+  due_ms INTEGER NOT NULL,
+  pickup_day INTEGER NOT NULL,
+  sale_day INTEGER NOT NULL,
+  pickup_no INTEGER NOT NULL,
+  started_lane INTEGER NOT NULL,
+  sale_incarnation INTEGER NOT NULL,
+  sale_seq INTEGER NOT NULL,
+  entry_seq INTEGER NOT NULL,
+  shelf INTEGER NOT NULL,
+  payable INTEGER NOT NULL,
+  refunded INTEGER NOT NULL,
+  points_used INTEGER NOT NULL,
+  points_earned INTEGER NOT NULL,
+  data TEXT NOT NULL
+) STRICT;
+CREATE INDEX online_order_open ON online_order (pickup_ms) WHERE state <= 3;
+CREATE INDEX online_order_unreported ON online_order (confirmed_ms) WHERE reported <> version;
+CREATE INDEX online_order_ended ON online_order (ended_ms) WHERE state > 3;
+CREATE INDEX online_order_of_sale ON online_order (sale_seq);
+CREATE INDEX online_order_of_pickup_day ON online_order (pickup_day);
+CREATE INDEX online_order_of_sale_day ON online_order (sale_day);
+
 -- shift: as in struct shift (shift.h). In these three tables, an entry of an earlier incarnation has a seq below 0: see
 -- key_of() in journal_counter.c.
 CREATE TABLE shift (

@@ -132,6 +132,11 @@ void store_load_settings(struct store *s)
 		trib__v1__store_settings__free_unpacked(m, NULL);
 }
 
+bool store_has_wallet(const struct store *s, const char *tender)
+{
+	return (s->wallets >> (strcmp(tender, "alipay") == 0) & 1) != 0;
+}
+
 struct entry_date store_date_of(const Trib__V1__Entry *e)
 {
 	return (struct entry_date){ .business_day = e->business_day,

@@ -100,6 +100,9 @@ struct entry_date {
 struct entry_date store_date_of(const Trib__V1__Entry *e);
 struct entry_date store_entry_date(struct journal *j, uint64_t seq);
 
+/* Whether the store has a merchant for the tender "wechat" or "alipay". */
+bool store_has_wallet(const struct store *s, const char *tender);
+
 /* Read the rule sets from the journal and give them to the core. */
 void store_load_rules(struct store *s);
 

@@ -33,6 +33,7 @@ struct uplink {
 	bool (*on_member_answer)(struct store *s, uint64_t want, const Trib__V1__Verdict *verdict);
 	int (*on_member_news)(struct store *s, const Trib__V1__MemberNews *news);
 	void (*on_payment_answer)(struct store *s, const Trib__V1__Verdict *verdict); /* of api/ */
+	void (*on_order_notice)(struct store *s); /* the same */
 	struct run run;
 	struct next_incarnation next;
 	struct envelope_reader reader;

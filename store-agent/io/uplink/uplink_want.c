@@ -54,8 +54,10 @@ static void add_code(const struct store *s, const struct agent_want *w,
 {
 	const struct pin_try of = try_of(s, w, w->id);
 
-	pin_seal_code(s->identity.hq_key, &of, code, sealed);
-	m->has_code = 1;
+	m->has_is_authorized = m->is_authorized = w->command->code.is_authorization;
+	m->has_code = !m->is_authorized;
+	if (m->has_code)
+		pin_seal_code(s->identity.hq_key, &of, code, sealed);
 	m->code = uplink_bytes(sealed, PIN_CODE_BYTES);
 	if (w->is_card_ask)
 		return;
@@ -273,6 +275,10 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		return false;
 	if (v != NULL && v->payment != NULL) {
 		s->uplink->on_payment_answer(s, v);
+		return true;
+	}
+	if (v != NULL && v->is_order_notice) {
+		s->uplink->on_order_notice(s);
 		return true;
 	}
 	if (s->uplink->on_member_answer(s, w->want, v))

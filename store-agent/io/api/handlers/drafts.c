@@ -29,7 +29,7 @@
 #define REV_MAX INT32_MAX
 
 /* What became of a draft's order. */
-struct order_state {
+struct draft_order {
 	enum agent_verb verb;
 	uint64_t seq; /* 0: the order has not arrived */
 	bool is_cancelled, is_queued;
@@ -37,7 +37,7 @@ struct order_state {
 
 static void note_order(void *ctx, const struct journal_order *o)
 {
-	struct order_state *ret = ctx;
+	struct draft_order *ret = ctx;
 
 	if (o->verb != ret->verb)
 		return;
@@ -45,9 +45,9 @@ static void note_order(void *ctx, const struct journal_order *o)
 	ret->is_cancelled = o->cancel_seq != 0;
 }
 
-static struct order_state state_of(struct store *s, const char *order_no, enum agent_verb verb)
+static struct draft_order state_of(struct store *s, const char *order_no, enum agent_verb verb)
 {
-	struct order_state state = { .verb = verb };
+	struct draft_order state = { .verb = verb };
 	struct queued_order queued;
 
 	journal_each_order(s->journal, order_no, note_order, &state);
@@ -60,7 +60,7 @@ static void put_draft(void *ctx, const struct journal_draft *d)
 {
 	struct store *s = ctx;
 	struct json_writer *w = &s->api->text;
-	struct order_state state = state_of(s, d->order_no, d->verb);
+	struct draft_order state = state_of(s, d->order_no, d->verb);
 	char txn[TXN_TEXT_BYTES];
 
 	writer_comma(w);
@@ -340,7 +340,7 @@ void handle_draft_delete(struct call *call)
 	int64_t rev = call_query_int(call, "rev", 1, REV_MAX, -1);
 	int64_t asked = read_asked(call);
 	const struct found_draft d = find_draft(call);
-	struct order_state state = state_of(s, order_no, d.verb);
+	struct draft_order state = state_of(s, order_no, d.verb);
 
 	if (asked < 0 || !check_right(call, &d))
 		return;

@@ -9,17 +9,7 @@
 #include "store-agent/io/journal/journal_payments.h"
 #include "store-agent/io/uplink/uplink.h"
 
-/* In the order of the bits of StoreSettings.wallets. */
 static const char *const wallets[] = { "wechat", "alipay", NULL };
-
-static bool has_merchant(const struct store *s, const char *tender)
-{
-	for (size_t i = 0; wallets[i] != NULL; i++) {
-		if (strcmp(wallets[i], tender) == 0)
-			return (s->wallets >> i & 1) != 0;
-	}
-	return false;
-}
 
 static unsigned right_of_verb(enum agent_verb verb)
 {
@@ -65,7 +55,7 @@ static void describe(const struct store *s, const struct agent_command *c, const
 	snprintf(p->tender, sizeof(p->tender), "%s", store_payment_tender_of_code(code));
 	snprintf(p->operator_name, sizeof(p->operator_name), "%s",
 		 c->operator_name != NULL ? c->operator_name : "");
-	scan->has_merchant = has_merchant(s, p->tender);
+	scan->has_merchant = store_has_wallet(s, p->tender);
 	scan->reaches_hq = availability_reaches_hq(s);
 }
 
@@ -131,7 +121,7 @@ void handle_payments(struct call *call)
 	writer_clear(w);
 	writer_raw(w, "{\"wallets\":[");
 	for (size_t i = 0; wallets[i] != NULL; i++) {
-		if (has_merchant(s, wallets[i])) {
+		if (store_has_wallet(s, wallets[i])) {
 			writer_comma(w);
 			writer_string(w, wallets[i]);
 		}
