@@ -110,6 +110,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'api/crm/member_codes.c',
   'api/crm/member_search.c',
   'api/crm/online_refunds.c',
+  'api/crm/order_questions.c',
   'api/crm/payment_questions.c',
   'api/crm/rewards.c',
   'api/crm/settings.c',

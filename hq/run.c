@@ -22,6 +22,7 @@
 #include "hq/api/api.h"
 #include "hq/api/admin/daemon_metrics.h"
 #include "hq/api/counter_calls.h"
+#include "hq/api/crm/order_questions.h"
 #include "hq/api/crm/payment_questions.h"
 #include "hq/api/export.h"
 #include "hq/api/finance/liability_report.h"
@@ -343,6 +344,7 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .cards_due = cards_do_due,
 				       .refills_due = refills_wake,
 				       .card_asked = cards_on_ask,
+				       .orders_asked = order_questions_on_ask,
 				       .payment_asked = payment_questions_on_want,
 				       .counter_called = counter_calls_run,
 				       .incarnation_asked = incarnations_on_request,

@@ -144,10 +144,11 @@ CREATE TABLE trib.earlier_pin (
 );
 CREATE INDEX ON trib.earlier_pin (until);
 
--- The member codes whose tags HQ has accepted lately, each with its one order (MC3). The amounts are in fen.
+-- The member codes whose tags HQ has accepted lately, each with its one order (MC3), and the online orders that it has
+-- authorised (OD8). The amounts are in fen.
 CREATE TABLE trib.code_use (
 	account uuid NOT NULL,
-	made_s bigint NOT NULL,        -- the code's time, in Unix seconds
+	made_s bigint NOT NULL,        -- the code's time, in Unix seconds; below 0 for an online order
 	holder integer NOT NULL,
 	order_no text NOT NULL,
 	day date NOT NULL,
@@ -156,6 +157,9 @@ CREATE TABLE trib.code_use (
 	granted bigint NOT NULL DEFAULT 0,
 	counted bigint NOT NULL,       -- against the day's limit
 	queued_at timestamptz,         -- when HQ has accepted it, if it is of a queued order
+	until timestamptz,             -- these three are of an online order, whose `amount` is what HQ has authorised
+	stamp bytea,                   -- trib.credential_stamp() at that time
+	is_by_pin boolean NOT NULL DEFAULT false, -- then it counts against `ordered_per_account` instead
 	PRIMARY KEY (account, made_s)
 );
 CREATE INDEX ON trib.code_use (day);

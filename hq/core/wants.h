@@ -136,7 +136,7 @@ struct wants_receipt {
 
 /* The member code that a want has in place of a PIN. Only io looks at its tag. */
 struct wants_code {
-	int64_t made_s; /* its full time */
+	int64_t made_s; /* its full time; below 0: online_order_key() of an authorised order (OD8) */
 	uint32_t tag; /* HQ's; 0: the code proves nothing */
 	char order_no[ORDER_NO_MAX + 1];
 	int64_t amount; /* all that the order takes, as the store reports it */

@@ -309,6 +309,10 @@ struct hq_up {
 	void (*counter_called)(struct hqd *h, struct hq_stream *from,
 			       const Trib__V1__CounterCall *m, counter_answered *done, void *ctx);
 
+	/* The same for a question with `orders`. */
+	void (*orders_asked)(struct hqd *h, struct hq_stream *from, const Trib__V1__MemberAsk *ask,
+			     counter_answered *done, void *ctx);
+
 	/* Stranded value was released: wants that wait may be served now. */
 	void (*pool_grew)(void);
 

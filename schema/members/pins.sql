@@ -446,8 +446,9 @@ BEGIN
 END
 $$;
 
--- Returns the fen that an account's codes of a day have counted, except the code that was made at `but_s`.
-CREATE OR REPLACE FUNCTION trib.counted_by_codes(of uuid, of_day date, but_s bigint)
+-- Returns the fen that an account's codes of a day have counted, except the code that was made at `but_s`. Online
+-- orders count with them, except those `by_pin`, which have their own sum.
+CREATE OR REPLACE FUNCTION trib.counted_by_codes(of uuid, of_day date, but_s bigint, by_pin boolean DEFAULT false)
 RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -456,7 +457,7 @@ BEGIN
 	RETURN (
 		SELECT coalesce(sum(counted) FILTER (WHERE day = of_day AND (account, made_s) <> (of, but_s)), 0)
 		FROM trib.code_use
-		WHERE account = ANY (kin)
+		WHERE account = ANY (kin) AND is_by_pin = by_pin
 	);
 END
 $$;
@@ -498,6 +499,55 @@ BEGIN
 END
 $$;
 
+-- OD8 Lets the host `asker` take `fen` of the account for one online order, within ten minutes. `key` is from
+-- online_order_key(), and `pass_limit` is null if the member has entered the PIN. Returns 'ok' or 'over_limit'. The
+-- order counts only when the host uses this, so one that is never paid costs none of the limit.
+CREATE OR REPLACE FUNCTION trib.authorize_order(
+	of uuid, key bigint, asker integer, its_order text, fen bigint, pass_limit bigint, its_stamp bytea
+)
+RETURNS text
+LANGUAGE plpgsql AS $$
+DECLARE
+	by_pin boolean := pass_limit IS NULL;
+	today date := trib.chain_today();
+	most bigint := coalesce(pass_limit, trib.store_quota('ordered_per_account', trib.store_of(asker)), 1e15);
+BEGIN
+	-- The second bound keeps a compromised trib-crm from filling the table.
+	IF most = 0 OR fen > most - trib.counted_by_codes(of, today, key, by_pin)
+		OR (SELECT count(*) FROM trib.code_use WHERE account = of AND made_s < 0 AND day = today) >= 100
+	THEN
+		RETURN 'over_limit';
+	END IF;
+	DELETE FROM trib.code_use
+	WHERE ctid = ANY (ARRAY(
+		SELECT ctid FROM trib.code_use WHERE day < today - 32 ORDER BY day LIMIT 10 FOR UPDATE SKIP LOCKED
+	));
+
+	INSERT INTO trib.code_use (
+		account, made_s, holder, order_no, day, code_limit, amount, counted, until, stamp, is_by_pin
+	)
+	VALUES (of, key, asker, its_order, today, most, fen, 0, now() + interval '10 minutes', its_stamp, by_pin)
+	ON CONFLICT (account, made_s) DO NOTHING;
+	RETURN 'ok';
+END
+$$;
+
+-- As trib.use_code(), for an order of trib.authorize_order(). What ends a pass ends its authorisations too (MC5).
+CREATE OR REPLACE FUNCTION trib.use_authorization(
+	of uuid, key bigint, asker integer, its_order text, fen bigint, shortfall bigint, needs_grant boolean
+)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.code_use u
+	SET counted = CASE WHEN needs_grant THEN counted ELSE amount END
+	WHERE (account, made_s, holder, order_no) = (of, key, asker, its_order) AND now() < until
+		AND stamp = trib.credential_stamp(of) AND fen <= amount AND shortfall <= amount - granted
+		AND amount <= code_limit - trib.counted_by_codes(of, day, key, is_by_pin);
+	RETURN FOUND;
+END
+$$;
+
 -- Counts grants against their codes. The arrays are the accounts, the codes' times and the fen. Raises TB002 if an
 -- account would exceed the day's limit, or if trib.use_code() has not accepted a code. trib-hq reads the message.
 CREATE OR REPLACE FUNCTION trib.count_code_grants(uuid[], bigint[], bigint[]) RETURNS void LANGUAGE plpgsql AS $$
@@ -512,7 +562,9 @@ BEGIN
 		RETURNING *
 		INTO u;
 
-		IF NOT FOUND OR u.counted + trib.counted_by_codes(u.account, u.day, u.made_s) > u.code_limit THEN
+		IF NOT FOUND OR u.until IS NOT NULL AND u.granted > u.amount
+			OR u.counted + trib.counted_by_codes(u.account, u.day, u.made_s, u.is_by_pin) > u.code_limit
+		THEN
 			PERFORM trib.refuse('code_limit_used_up');
 		END IF;
 	END LOOP;

@@ -1,13 +1,15 @@
-/* Admin API: trib-crm gets a pass for a member's PIN, and member codes for a pass.
+/* Admin API: trib-crm gets a pass for a member's PIN, and member codes for a pass. Either of the two also
+ * authorises an online order (OD8).
  *
  *   trib.guess_for_pass() counts ──> a thread compares the PIN ──> the count is taken back ──> a pass
  *   trib.code_facts() only reads ──> the pass is verified ──> a code
  *
- * Both wait until HQ may decide, because restored books may lack what has ended a pass. */
+ * All wait until HQ may decide, because restored books may lack what has ended a pass. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/pickup.h"
 #include "common/io/member/code_tag.h"
 #include "common/io/pg/db_pipeline.h"
 #include "common/io/pin_seal.h"
@@ -29,11 +31,23 @@ static void reply_result(struct call *c, const char *result)
 
 /* ---- passes ---- */
 
+/* The arguments `stamp` and `pass_limit` must be set. */
+static void authorize(struct call *c)
+{
+	call_set_int(c, "key", online_order_key(call_text(c, "order_no")));
+	call_query_row(c, via_actions, STATEMENT(authorize), call_reply_row);
+}
+
 static void on_uncounted(struct call *c, const PGresult *rows)
 {
 	char pass[MEMBER_PASS_DIGITS + 1];
 
 	(void)rows;
+	if (call_has(c, "order_no")) {
+		call_set(c, "pass_limit", NULL);
+		authorize(c);
+		return;
+	}
 	member_pass_make(&c->h->keys, call_text(c, "stamp"), hq_wall_ms() / 1000, pass);
 	call_reply(c, json_pack("{s:s, s:s, s:i}", "result", "ok", "pass", pass, "max_age_s",
 				MEMBER_PASS_MAX_AGE_S));
@@ -132,6 +146,12 @@ static void on_facts(struct call *c, const PGresult *rows)
 		reply_result(c, "pass_ended");
 		return;
 	}
+	if (call_has(c, "order_no")) {
+		call_set_text(c, "stamp", stamp);
+		call_set_int(c, "pass_limit", limit);
+		authorize(c);
+		return;
+	}
 	if (!is_to_pay || limit > 0)
 		code.hq_tag = member_pass_tag(&c->h->keys, stamp, &code, now_s);
 	if (is_to_pay && limit > 0)
@@ -154,4 +174,17 @@ void call_make_member_code(struct call *c)
 		api_reply_failed(c->req, ERR_AGAIN, "too many member codes are waiting");
 	else
 		call_query_row(c, via_pipeline, STATEMENT(code_facts), on_facts);
+}
+
+/* ---- online orders ---- */
+
+void call_authorize_order(struct call *c)
+{
+	if (call_has(c, "pin") == call_has(c, "pass"))
+		call_refuse(c, CODE_BAD_VALUE, "pin", "pin 和 pass 须且只能填写一项",
+			    "send either pin or pass");
+	else if (call_has(c, "pin"))
+		call_make_pass(c);
+	else
+		call_make_member_code(c);
 }

@@ -131,7 +131,7 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 	if (a->has_pin)
 		memcpy(a->pin, w->pin.data, WANTS_PIN_BYTES);
 	a->has_pin |= w->queued_order != NULL;
-	if (w->has_code && w->receipt == NULL) {
+	if ((w->has_code || w->is_authorized) && w->receipt == NULL) {
 		a->has_pin = a->is_code = true;
 		a->code = hq_wants_open_code(s, w);
 	}

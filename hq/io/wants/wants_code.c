@@ -1,12 +1,15 @@
 /* Checks HQ's tag of the member code that came with a want. Called by wants_pin.c, and for a new PIN
  * by hq/io/cards.
  *
- *   read the credential stamp ──> compare the tag ──> the try and the code's use commit ──> done */
+ *   read the credential stamp ──> compare the tag ──> the try and the code's use commit ──> done
+ *
+ * An online order has no tag, because HQ has stored its authorisation. So only the last step remains. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/pickup.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/tier_review.h"
@@ -57,10 +60,12 @@ struct wants_code hq_wants_open_code(const struct hq_stream *s, const Trib__V1__
 
 	if (w->code_order != NULL)
 		snprintf(opened.order_no, sizeof(opened.order_no), "%s", w->code_order);
-	if (strcmp(s->code, "ONLINE") != 0 &&
-	    pin_unseal_code(&hq_wants.h->keys, &of, w->code.data, &code) == 0 &&
-	    may_serve(code.prefix, w) && now_ms - shown_ms < QUEUED_CODE_MS &&
-	    member_code_is_fresh(&code, shown_ms / 1000, &opened.made_s))
+	if (w->is_authorized)
+		opened.made_s = online_order_key(w->code_order);
+	else if (strcmp(s->code, "ONLINE") != 0 &&
+		 pin_unseal_code(&hq_wants.h->keys, &of, w->code.data, &code) == 0 &&
+		 may_serve(code.prefix, w) && now_ms - shown_ms < QUEUED_CODE_MS &&
+		 member_code_is_fresh(&code, shown_ms / 1000, &opened.made_s))
 		opened.tag = code.hq_tag;
 	return opened;
 }
@@ -123,6 +128,14 @@ static void count(struct code_check *x, bool is_right, int64_t limit)
 			    is_queued(a) ? "t" : "f" },
 		.want_rows = 1,
 	};
+	if (a->code.made_s < 0)
+		x->op.statements[0] = (struct book_statement){
+			.sql = try_authorization_sql,
+			.n_params = 7,
+			.values = { x->account, x->numbers[2], x->numbers[0], a->code.order_no,
+				    x->numbers[3], x->numbers[4], needs_grant ? "t" : "f" },
+			.want_rows = 1,
+		};
 	book_submit(hq_wants.h->book, &x->op);
 }
 
@@ -154,7 +167,9 @@ void hq_wants_try_code(const struct wants_asked *asked, enum member_code_prefix 
 				  .done = done,
 				  .ctx = ctx };
 	sodium_bin2hex(x->account, sizeof(x->account), asked->account, ACCOUNT_ID_BYTES);
-	if (asked->code.tag == 0) /* the core is still in its step */
+	if (asked->code.made_s < 0)
+		count(x, true, 0);
+	else if (asked->code.tag == 0) /* the core is still in its step */
 		ev_once(hq_wants.h->loop, -1, 0, 0., on_refused, x);
 	else
 		db_query(hq_wants.h->live, stamp_sql, 1, (const char *const[]){ x->account },

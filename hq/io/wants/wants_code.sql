@@ -16,3 +16,10 @@ SELECT CASE
 		THEN 1
 	ELSE 5
 END
+
+-- name: try_authorization(account, key, holder, order_no, amount, shortfall, needs_grant)
+-- Returns an enum pin_found, as above.
+SELECT CASE
+	WHEN trib.use_authorization(@account, @key, @holder, @order_no, @amount, @shortfall, @needs_grant) THEN 1
+	ELSE 5
+END

@@ -399,6 +399,8 @@ void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 		end(q, false);
 	else if (q->ask->call != NULL)
 		hq_wants.h->up->counter_called(hq_wants.h, s, q->ask->call, on_called, q);
+	else if (q->ask->orders != NULL)
+		hq_wants.h->up->orders_asked(hq_wants.h, s, q->ask, on_called, q);
 	else if (q->ask->n_changes > 0)
 		keep_changes(q, &keys);
 	else if (q->ask->n_staff_events > 0)
