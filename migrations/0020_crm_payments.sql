@@ -46,6 +46,7 @@ CREATE TABLE crm.payment (
 	node integer,                  -- the store; 0: a merchant check
 	incarnation integer,           -- of the last host that has asked about it
 	store text,                    -- its code
+	is_link boolean NOT NULL DEFAULT false, -- it is of an online order, whose customer pays by a link
 	is_merchant_guessed boolean NOT NULL DEFAULT false, -- a restore may have lost its charge (SP9)
 	pay_by timestamptz,            -- a query from then on that finds it unpaid makes it fail (SP4)
 	refusal text,                  -- why it fails, in a word for cashiers
@@ -62,6 +63,7 @@ CREATE INDEX ON crm.payment (account);
 CREATE INDEX ON crm.payment (created_at, number);
 CREATE INDEX ON crm.payment (created_at, number) WHERE node IS NULL;
 CREATE INDEX ON crm.payment (transaction);
+CREATE INDEX ON crm.payment (order_no) WHERE is_link;
 CREATE INDEX ON crm.payment (node) WHERE state IN ('created', 'failed') AND txn IS NULL;
 CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state = 'paid';
 CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;

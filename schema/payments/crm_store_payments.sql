@@ -6,6 +6,9 @@
 --    failed ────────────────────────────┘
 --      └──reverse──> closed
 --
+-- An online order's payment has a link instead of a charge. The member's page creates the gateway's order, which can be
+-- paid for five minutes, and is then closed instead of reversed.
+--
 -- For the host, a payment stays failed even if a later query finds it paid. Its void then leads to a refund.
 --
 -- Invariants
@@ -111,12 +114,15 @@ END
 $$;
 
 -- Returns whether a store has 2,000 unpaid payments that still need queries, and then opens the exception
--- `wants_flood`. Only a host that invents numbers gets that far.
-CREATE OR REPLACE FUNCTION crm.check_payment_flood(of_node integer)
+-- `wants_flood`. Only a host that invents numbers gets that far. Links count apart, so that nobody can stop a store's
+-- tills by ordering online.
+CREATE OR REPLACE FUNCTION crm.check_payment_flood(of_node integer, of_links boolean)
 RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 BEGIN
-	PERFORM FROM crm.payment WHERE node = of_node AND state IN ('created', 'failed') AND txn IS NULL OFFSET 1999;
+	PERFORM FROM crm.payment
+	WHERE node = of_node AND state IN ('created', 'failed') AND txn IS NULL AND is_link = of_links
+	OFFSET 1999;
 	IF NOT FOUND THEN
 		RETURN false;
 	END IF;
@@ -167,10 +173,20 @@ DECLARE
 BEGIN
 	SELECT * INTO p FROM crm.payment WHERE number = q.number;
 	IF NOT FOUND THEN
-		IF crm.check_payment_flood(q.node) THEN
+		q.is_link := q.is_merchant_guessed AND q.order_no ~ '^OD[0-9A-F]{24}$';
+		IF q.is_link THEN
+			confirm_s := 300;
+			-- No restore has lost the first question about an order that was just confirmed.
+			q.is_merchant_guessed := NOT EXISTS (
+				SELECT FROM crm.online_order
+				WHERE number = q.order_no AND node = q.node AND created_at > at - interval '1 minute'
+			);
+		END IF;
+		IF crm.check_payment_flood(q.node, q.is_link) THEN
 			RETURN '{"answer": {"state": "busy"}}';
 		END IF;
-		SELECT 'created', 'query', at INTO q.state, q.step, q.due_at;
+		SELECT 'created', 'query', at + CASE WHEN q.is_link THEN interval '2 seconds' ELSE '0' END
+		INTO q.state, q.step, q.due_at;
 		IF q.merchant IS NULL AND NOT q.is_merchant_guessed THEN
 			SELECT 'closed', NULL, NULL, 'no_merchant' INTO q.state, q.step, q.due_at, q.refusal;
 		ELSIF q.refusal IS NOT NULL THEN
@@ -178,12 +194,12 @@ BEGIN
 		END IF;
 		INSERT INTO crm.payment (
 			number, node, incarnation, store, order_no, gateway, merchant, amount, created_at, pay_by,
-			state, step, due_at, refusal, reason, failed_at, is_merchant_guessed
+			state, step, due_at, refusal, reason, failed_at, is_merchant_guessed, is_link
 		)
 		VALUES (
 			q.number, q.node, q.incarnation, q.store, q.order_no, q.gateway, q.merchant, q.amount, at,
 			at + confirm_s * interval '1 second', q.state, q.step, q.due_at, q.refusal, q.reason,
-			q.failed_at, q.is_merchant_guessed
+			q.failed_at, q.is_merchant_guessed, q.is_link
 		)
 		RETURNING * INTO p;
 		is_new := p.state = 'created' AND q.void_seq IS NULL;
@@ -224,10 +240,12 @@ DECLARE
 	is_declined boolean := outcome = 'refused' OR code = 'PAYERROR' OR p.merchant IS NULL;
 	-- The gateways reverse for a week. A payment that the books use is never reversed.
 	may_reverse boolean := outcome = 'open' AND p.txn IS NULL AND at < p.created_at + interval '7 days';
-	reverse_at timestamptz := p.created_at + reverse_after_s * interval '1 second';
+	reverse_at timestamptz := p.created_at + CASE WHEN p.is_link THEN 0 ELSE reverse_after_s END * interval '1 s';
+	-- Until then, the gateway may still get the order.
+	unknown_until timestamptz := p.created_at + CASE WHEN p.is_link THEN interval '7 minutes' ELSE '1 hour' END;
 BEGIN
 	IF p.state = 'created' AND NOT (is_last OR is_declined) THEN
-		p.due_at := least(at + interval '2 seconds', p.pay_by);
+		p.due_at := least(at + greatest('2 seconds', (at - p.created_at) / 30), p.pay_by);
 		RETURN p;
 	END IF;
 	IF p.state = 'created' THEN
@@ -245,10 +263,10 @@ BEGIN
 		p.due_at := reverse_at;
 	ELSIF may_reverse THEN
 		SELECT 'reverse', at INTO p.step, p.due_at;
-	ELSIF outcome = 'refused' OR p.merchant IS NULL OR at >= p.created_at + interval '1 hour' THEN
+	ELSIF outcome = 'refused' OR p.merchant IS NULL OR at >= unknown_until THEN
 		SELECT 'closed', NULL INTO p.state, p.step;
 	ELSE -- the charge may still arrive; each pause doubles the payment's age
-		p.due_at := least(at + greatest(at - p.created_at, '2 seconds'), p.created_at + interval '1 hour');
+		p.due_at := least(at + greatest(at - p.created_at, '2 seconds'), unknown_until);
 	END IF;
 	RETURN p;
 END
@@ -318,8 +336,26 @@ BEGIN
 		waits_since = CASE WHEN has_failed OR p.step = 'reverse' THEN coalesce(waits_since, at) END
 	WHERE number = p.number
 	RETURNING * INTO p;
+	IF p.is_link AND p.state <> 'created' THEN -- its host waits for a request
+		UPDATE crm.online_order SET ask_at = at WHERE number = p.order_no AND state IN ('sending', 'unpaid');
+	END IF;
 	RETURN crm.store_payment_row(p);
 END
+$$;
+
+-- Makes the query of an online order's payment due, after a verified callback or the customer's return. A callback
+-- also reopens a closed payment. Locks the payment.
+CREATE OR REPLACE FUNCTION crm.hurry_link_payment(its_number text, is_callback boolean, at timestamptz)
+RETURNS boolean
+LANGUAGE sql AS $$
+	UPDATE crm.payment
+	SET state = CASE state WHEN 'closed' THEN 'failed' ELSE state END, step = 'query', due_at = at, asked_at = at
+	WHERE number = its_number AND is_link AND CASE
+		WHEN is_callback THEN state IN ('created', 'failed') OR state = 'closed' AND merchant IS NOT NULL
+		ELSE state = 'created' AND coalesce(asked_at < at - interval '3 seconds', true)
+	END;
+
+	SELECT true;
 $$;
 
 -- Records that the entry u.txn uses a payment. `u` has what the entry says about the payment. Locks the payment.

@@ -291,7 +291,7 @@ static struct http_refusal judge_header(struct http_request *req, bool has_body,
 					      CODE_TOO_LARGE, NULL, "请求头超过 16 KiB",
 					      "the headers have more than 16 KiB" };
 	if (has_body && !is_utf8(http_header(req, MHD_HTTP_HEADER_CONTENT_TYPE)) &&
-	    (exempt == NULL || strcmp(req->path, exempt) != 0))
+	    (exempt == NULL || strncmp(req->path, exempt, strlen(exempt)) != 0))
 		return (struct http_refusal){ MHD_HTTP_BAD_REQUEST, CODE_BAD_VALUE,
 					      MHD_HTTP_HEADER_CONTENT_TYPE, "字符集必须是 UTF-8",
 					      "the charset must be UTF-8" };

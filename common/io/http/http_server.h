@@ -71,7 +71,8 @@ struct http_server_options { /* zero is the default of each */
 	const char *const *allowed_origins; /* NULL-ended, "https://pos.example"; none by default */
 	/* The configuration keys that allow another Host or Origin, for a refusal; NULL: there is none. */
 	const char *hosts_key, *origins_key;
-	const char *any_charset_path; /* whose handler decodes bodies itself; or NULL */
+	const char *
+		any_charset_path; /* the handlers of paths that begin with it decode bodies themselves; or NULL */
 	bool has_pages; /* it serves pages itself, so their origin is allowed */
 	bool has_public_proxy; /* a proxy serves it to the Internet, by TLS: see http_is_public() */
 	bool has_hsts; /* its answers over TLS tell browsers to use only TLS with this host */

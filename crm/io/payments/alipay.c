@@ -148,7 +148,8 @@ static json_t *describe(const struct gateway_order *o)
 				    alipay_yuan(o->amount), "subject", o->subject, "product_code",
 				    "QUICK_WAP_WAY", "time_expire",
 				    gateway_format_time(o->ends_s, false, ends), "passback_params",
-				    attachment, "store_id", "ONLINE", "quit_url", o->return_url);
+				    attachment, "store_id", o->store != NULL ? o->store : "ONLINE",
+				    "quit_url", o->return_url);
 
 	curl_free(attachment);
 	return content;
@@ -183,7 +184,7 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 					       [GATEWAY_CLOSE] = "trade.close" };
 	json_t *content;
 
-	if (o->store != NULL)
+	if (gateway_is_of_code(call, o))
 		return alipay_code_protocol.build(g, call, o, s);
 	if (gateway_is_refund(call))
 		return alipay_refund_protocol.build(g, call, o, s);
@@ -250,7 +251,7 @@ static struct gateway_result read_any(const struct gateway *g, enum gateway_call
 				      const struct gateway_order *o,
 				      const struct gateway_message *m)
 {
-	if (o != NULL && o->store != NULL)
+	if (gateway_is_of_code(call, o))
 		return alipay_code_protocol.read(g, call, o, m);
 	if (gateway_is_refund(call))
 		return alipay_refund_protocol.read(g, call, o, m);

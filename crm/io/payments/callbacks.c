@@ -5,11 +5,13 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/till/rules.h"
+#include "common/core/till/store_payment.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/store_payments.h"
 
 #define REJECTION_LOG_US UINT64_C(10000000)
 #define ACCOUNT_DIGITS (2 * ACCOUNT_ID_BYTES)
@@ -109,6 +111,23 @@ static void note_renewal(struct crmd *d, struct http_request *req, const struct 
 		 on_noted, req);
 }
 
+static void on_link_noted(void *req, int err, const PGresult *rows, const char *message)
+{
+	store_payments_wake(http_data(req));
+	on_noted(req, err, rows, message);
+}
+
+/* The query compares the amount. A host brings back a payment that a restore has lost (SP9). */
+static void note_link(struct crmd *d, struct http_request *req, const struct gateway_notice *n)
+{
+	char now[CRM_TIME_BYTES];
+
+	http_set_known(req, true);
+	http_set_data(req, d);
+	db_query(d->callbacks, "SELECT crm.hurry_link_payment($1, true, $2)", 2,
+		 (const char *const[]){ n->number, crm_now(now) }, on_link_noted, req);
+}
+
 static const char *header_of(const struct http_request *req, const char *name)
 {
 	return http_header(req, name) != NULL ? http_header(req, name) : "";
@@ -120,11 +139,15 @@ bool callbacks_serve(struct crmd *d, struct http_request *req)
 	const struct gateway *g = NULL;
 	struct gateway_notice notice;
 	struct http_match match;
+	bool is_of_store = false;
 	const char *why;
 
-	if (strcmp(http_method(req), "POST") == 0 &&
-	    http_path_match(http_path(req), CALLBACK_PATH "{}", &match))
+	if (strcmp(http_method(req), "POST") != 0)
+		return false;
+	if (http_path_match(http_path(req), CALLBACK_PATH "{}", &match))
 		g = gateway_client_find(d, match.arg[0]);
+	else if ((is_of_store = http_path_match(http_path(req), CALLBACK_PATH "{}/{}", &match)))
+		g = gateway_client_of(d, match.arg[0], match.arg[1]);
 	if (g == NULL)
 		return false;
 	m.body = http_body(req, &m.len);
@@ -134,6 +157,10 @@ bool callbacks_serve(struct crmd *d, struct http_request *req)
 	why = g->protocol->read_callback(g, &m, &notice);
 	if (why != NULL)
 		reject(req, why);
+	else if (store_payment_is_ref(notice.number))
+		note_link(d, req, &notice);
+	else if (is_of_store) /* a store's merchant must not create top-ups */
+		reject(req, "other_order");
 	else if (notice.agreement[0] != '\0' || notice.number[0] == 'R')
 		note_renewal(d, req, g, &notice);
 	else if (notice.is_paid)

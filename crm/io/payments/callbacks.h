@@ -4,7 +4,8 @@
 
 #include "crm/io/crmd.h"
 
-#define CALLBACK_PATH "/callbacks/" /* followed by the gateway's name */
+#define CALLBACK_PATH \
+	"/callbacks/" /* followed by the gateway's name, and for a store's payment by /MERCHANT */
 
 /* Answer a request if it is a callback of a usable gateway, and return whether it is. */
 bool callbacks_serve(struct crmd *d, struct http_request *req);

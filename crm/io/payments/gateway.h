@@ -87,7 +87,8 @@ struct gateway_order {
 	 * paid stays DONE after its refund. */
 	const struct gateway_agreement *agreement;
 
-	/* The store's code in a store payment, whose query may end as UNKNOWN; otherwise NULL. */
+	/* The store's code in a store payment, whose query may end as UNKNOWN; otherwise NULL. That of an online order is
+	 * created and closed like an online top-up. */
 	const char *store;
 	const char *code; /* GATEWAY_PAY, which also needs `subject` */
 
@@ -102,6 +103,12 @@ struct gateway_order {
 	const char *refund_number;
 	int64_t refund_amount;
 };
+
+/* Whether the call is one of payment_codes.c. o may be NULL. */
+static inline bool gateway_is_of_code(enum gateway_call call, const struct gateway_order *o)
+{
+	return o != NULL && o->store != NULL && call != GATEWAY_CREATE && call != GATEWAY_CLOSE;
+}
 
 enum gateway_outcome {
 	GATEWAY_DONE, /* the order is created, paid, closed or refunded, as the call has asked */

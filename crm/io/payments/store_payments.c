@@ -9,6 +9,7 @@
 #include "common/io/xalloc.h"
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
+#include "crm/io/orders/orders.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/refund_check.h"
@@ -91,6 +92,11 @@ static const char *setting_of(const struct crmd *d, const char *key, char ret[24
 
 /* ---- calls ---- */
 
+static bool is_link(const struct job *j)
+{
+	return json_is_true(json_object_get(j->row, "is_link"));
+}
+
 /* After a failure the row is still due. A charge that was refused or has no answer is queried at once, so that the
  * cashier gets the result with the first answer. A reversing call directly follows its query: after a pause, the
  * customer may have paid, and the store may have used the payment. */
@@ -107,6 +113,8 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 	}
 	json_decref(j->row);
 	j->row = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	if (is_link(j) && !gateway_has(j->row, "state", "created"))
+		orders_wake(j->d);
 	if (j->call == GATEWAY_PAY && j->charge.outcome != GATEWAY_OPEN &&
 	    gateway_has(j->row, "state", "created") && !j->d->workers.is_stopped) {
 		call_gateway(j, GATEWAY_QUERY);
@@ -114,7 +122,7 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 	}
 	if (gateway_has(j->row, "step", "reverse") && !j->d->workers.is_stopped) {
 		answer(j);
-		call_gateway(j, GATEWAY_REVERSE);
+		call_gateway(j, is_link(j) ? GATEWAY_CLOSE : GATEWAY_REVERSE);
 		return;
 	}
 	if (j->call != GATEWAY_PAY)
@@ -124,9 +132,10 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 
 static void commit(struct job *j, const struct gateway_result *r)
 {
-	static const char *const calls[] = {
-		[GATEWAY_PAY] = "charge", [GATEWAY_QUERY] = "query", [GATEWAY_REVERSE] = "reverse"
-	};
+	static const char *const calls[] = { [GATEWAY_PAY] = "charge",
+					     [GATEWAY_QUERY] = "query",
+					     [GATEWAY_REVERSE] = "reverse",
+					     [GATEWAY_CLOSE] = "reverse" };
 	const char *call = calls[j->call];
 	const char *outcome = r->has_refunds ? "returned" : gateway_outcome_name(r->outcome);
 	char now[CRM_TIME_BYTES], after_s[24], *seen = provider_dump(json_incref(j->row));

@@ -98,41 +98,56 @@ char *wechat_pay_sign_jsapi(const struct gateway *g, const char *prepay_id,
 	return provider_dump(arguments);
 }
 
-/* The device's name makes the bill name the store. */
+static json_t *name_merchant(const struct gateway *g)
+{
+	if (g->partner == NULL)
+		return json_pack("{s:s}", "mchid", g->merchant);
+	return json_pack("{s:s, s:s}", "sp_mchid", g->partner, "sub_mchid", g->merchant);
+}
+
+/* The device's name makes the bill name the store. A sub-merchant uses its partner's app, and so its openids. */
 static json_t *describe(const struct gateway *g, const struct gateway_order *o)
 {
+	bool is_sub = g->partner != NULL;
+	json_t *body = name_merchant(g);
 	char ends[32];
 
-	return json_pack(
-		"{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:{s:I, s:s}, s:{s:s, s:s, s:o*}, s:o*}",
-		"appid", g->app_id, "mchid", g->merchant, "description", o->subject, "out_trade_no",
-		o->number, "time_expire", gateway_format_time(o->ends_s, true, ends), "attach",
-		o->attachment, "notify_url", o->notify_url, "amount", "total",
-		(json_int_t)o->amount, "currency", "CNY", "scene_info", "payer_client_ip",
-		o->address, "device_id", "ONLINE", "h5_info",
-		o->openid == NULL ? json_pack("{s:s}", "type", "Wap") : NULL, "payer",
-		o->openid != NULL ? json_pack("{s:s}", "openid", o->openid) : NULL);
+	(void)json_object_update_new(
+		body,
+		json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:{s:I, s:s}, s:{s:s, s:s, s:o*}, s:o*}",
+			  is_sub ? "sp_appid" : "appid", g->app_id, "description", o->subject,
+			  "out_trade_no", o->number, "time_expire",
+			  gateway_format_time(o->ends_s, true, ends), "attach", o->attachment,
+			  "notify_url", o->notify_url, "amount", "total", (json_int_t)o->amount,
+			  "currency", "CNY", "scene_info", "payer_client_ip", o->address,
+			  "device_id", o->store != NULL ? o->store : "ONLINE", "h5_info",
+			  o->openid == NULL ? json_pack("{s:s}", "type", "Wap") : NULL, "payer",
+			  o->openid != NULL ?
+				  json_pack("{s:s}", is_sub ? "sp_openid" : "openid", o->openid) :
+				  NULL));
+	return body;
 }
 
 static struct provider_request build(const struct gateway *g, enum gateway_call call,
 				     const struct gateway_order *o, const struct gateway_stamp *s)
 {
-	if (o->store != NULL)
+	const char *base = g->partner != NULL ? "/v3/pay/partner/transactions" :
+						"/v3/pay/transactions";
+
+	if (gateway_is_of_code(call, o))
 		return wechat_code_protocol.build(g, call, o, s);
 	if (gateway_is_refund(call))
 		return wechat_refund_protocol.build(g, call, o, s);
 	if (gateway_is_recurring(call, o))
 		return wechat_agreement_protocol.build(g, call, o, s);
 	if (call == GATEWAY_CREATE)
-		return wechat_pay_sign(g,
-				       provider_format("/v3/pay/transactions/%s",
-						       o->openid != NULL ? "jsapi" : "h5"),
-				       describe(g, o), s);
+		return wechat_pay_sign(
+			g, provider_format("%s/%s", base, o->openid != NULL ? "jsapi" : "h5"),
+			describe(g, o), s);
 	if (call == GATEWAY_QUERY)
 		return wechat_pay_query(g, o->number, s);
-	return wechat_pay_sign(
-		g, provider_format("/v3/pay/transactions/out-trade-no/%s/close", o->number),
-		json_pack("{s:s}", "mchid", g->merchant), s);
+	return wechat_pay_sign(g, provider_format("%s/out-trade-no/%s/close", base, o->number),
+			       name_merchant(g), s);
 }
 
 /* The order's amount. `payer_total` lacks what a coupon has paid (CM16). */
@@ -196,7 +211,7 @@ static struct gateway_result read_any(const struct gateway *g, enum gateway_call
 				      const struct gateway_order *o,
 				      const struct gateway_message *m)
 {
-	if (o != NULL && o->store != NULL)
+	if (gateway_is_of_code(call, o))
 		return wechat_code_protocol.read(g, call, o, m);
 	if (gateway_is_refund(call))
 		return wechat_refund_protocol.read(g, call, o, m);
@@ -223,7 +238,7 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 	t = plain != NULL ? json_loads(plain, 0, NULL) : NULL;
 	if (t == NULL)
 		why = "malformed";
-	else if (!gateway_has(t, "mchid", g->merchant))
+	else if (!gateway_has(t, g->partner != NULL ? "sub_mchid" : "mchid", g->merchant))
 		why = "other_merchant";
 	else
 		why = gateway_fill_notice(json_text(t, "out_trade_no"), json_text(t, "attach"),

@@ -98,8 +98,6 @@ class PaymentCodes:
         answer = self._transaction(order)
         states = {"CLOSED": "REVOKED", "NOTPAY": "PAYERROR" if order["behaviour"] in ERRORS else "USERPAYING"}
         answer["trade_state"] = states.get(order["state"], answer["trade_state"])
-        if order["partner"]:
-            answer.update(sp_mchid=order["partner"], sub_mchid=answer.pop("mchid"))
         return answer
 
     def _wechat_code_call(self, signer, path, number, sent):

@@ -188,23 +188,28 @@ class Gateways(Bills, PaymentCodes, Refunds, Agreements):
 
     @staticmethod
     def _transaction(order):
-        return {"mchid": order.get("merchant", MERCHANTS["wechat"]), "appid": KEY_ID, "out_trade_no": order["number"],
+        merchant = order.get("merchant", MERCHANTS["wechat"])
+        names = {"sp_mchid": order["partner"], "sub_mchid": merchant} if order.get("partner") else {"mchid": merchant}
+        return {**names, "appid": KEY_ID, "out_trade_no": order["number"],
                 "trade_state": "REFUND" if order["refunds"] else order["state"], "attach": order["attachment"],
                 "transaction_id": order.get("transaction"),
                 "amount": {"total": order["amount"], "payer_total": order["amount"] - order.get("coupon", 0)}}
 
-    def _wechat_call(self, path, number, sent):
-        order = self.orders.get(number)
+    def _wechat_call(self, signer, path, number, sent):
+        order, is_partner = self._order_of("wechat", sent.get("sub_mchid", signer), number), "/partner/" in path
+        prefix = "sp_" if is_partner else ""
         if path.startswith("/v3/papay/contracts/") and path.endswith("/notify"):
             return self._serve_notice(path.split("/")[4], sent)
         if path.endswith(("/h5", "/jsapi")):
             is_h5 = path.endswith("/h5")
-            if (sent["mchid"], sent["appid"]) != (MERCHANTS["wechat"], KEY_ID) or \
-                    not (sent["scene_info"].get("h5_info") if is_h5 else sent.get("payer")):
+            if (sent.get(prefix + "mchid"), sent.get(prefix + "appid")) != (signer, KEY_ID) or \
+                    is_partner != ("sub_mchid" in sent) or \
+                    not (sent["scene_info"].get("h5_info") if is_h5 else sent.get("payer", {}).get(prefix + "openid")):
                 return 400, {"code": "PARAM_ERROR"}
             self._create("wechat", number, amount=sent["amount"]["total"], attachment=sent["attach"],
                          notify_url=sent["notify_url"], ends=sent["time_expire"], payer=sent.get("payer"),
-                         store=sent["scene_info"]["device_id"])
+                         store=sent["scene_info"]["device_id"], merchant=sent.get("sub_mchid", signer),
+                         partner=is_partner and signer)
             return 200, {"h5_url": f"{self.url}/pay/{number}?package=1"} if is_h5 else {"prepay_id": f"wx{number}"}
         if order is None:
             return 404, {"code": "ORDER_NOT_EXIST"}
@@ -230,7 +235,7 @@ class Gateways(Bills, PaymentCodes, Refunds, Agreements):
                 status, answer = self._wechat_refund_call(given["mchid"], path, sent)
             else:
                 status, answer = self._wechat_code_call(given["mchid"], path, number, sent) or \
-                    self._wechat_call(path, number, sent)
+                    self._wechat_call(given["mchid"], path, number, sent)
         text = json.dumps(answer) if answer else ""
         return status, self._wechat_headers(text, self._key_for(number), self.now()), text
 
@@ -280,7 +285,8 @@ class Gateways(Bills, PaymentCodes, Refunds, Agreements):
                 if call == "trade.wap.pay":
                     self._create("alipay", number, amount=fen(sent["total_amount"]), subject=sent["subject"],
                                  attachment=sent["passback_params"], notify_url=fields["notify_url"],
-                                 ends=sent["time_expire"] + "+08:00", store=sent["store_id"])
+                                 ends=sent["time_expire"] + "+08:00", store=sent["store_id"],
+                                 merchant=alipay_merchant(fields), app=fields["app_id"])
                     return self._cashier(number, fields["return_url"])
                 if call == "user.agreement.page.sign":
                     return self._alipay_signing(fields, sent)
@@ -302,7 +308,7 @@ class Gateways(Bills, PaymentCodes, Refunds, Agreements):
         order, at = {**self.orders[number], **changes}, self.now() - datetime.timedelta(seconds=age_s)
         key = self.merchant_key if is_forged else self.key
         if order["gateway"] == "alipay":
-            fields = {**self._trade(order), "app_id": ALIPAY_APP, "notify_time": at.strftime("%F %T"),
+            fields = {**self._trade(order), "app_id": order.get("app", ALIPAY_APP), "notify_time": at.strftime("%F %T"),
                       "seller_id": order.get("merchant", MERCHANTS["alipay"]), "passback_params": order["attachment"]}
             return alipay_callback(key, {name: value for name, value in fields.items() if value})
         if "agreement" in order:
