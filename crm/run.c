@@ -26,6 +26,7 @@
 #include "crm/io/messages/send_records.h"
 #include "crm/io/messages/sender.h"
 #include "crm/io/online/day_closer.h"
+#include "crm/io/orders/orders.h"
 #include "crm/io/page/page.h"
 #include "crm/io/payments/bill_fetcher.h"
 #include "crm/io/payments/callbacks.h"
@@ -63,6 +64,7 @@ static void on_ready(struct crmd *d)
 	day_closer_start(d);
 	follower_wake(d);
 	gateway_probe_start(d);
+	orders_wake(d);
 	page_start(d);
 	payment_worker_wake(d);
 	refund_worker_wake(d);
@@ -263,6 +265,7 @@ int crmd_run(const struct config *c)
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm feed", SESSION, &crm.feed) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm orders", SESSION, &crm.orders) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm stores", SESSION, &crm.stores) < 0 ||
 	    create_public_connections(postgres) < 0 || follower_create(&crm) < 0 ||
 	    record_exchange_start(&crm) < 0 || instance_start(&crm, on_ready) < 0)
@@ -287,6 +290,7 @@ int crmd_run(const struct config *c)
 	db_destroy(crm.slow_page);
 	db_destroy(crm.callbacks);
 	db_destroy(crm.stores);
+	db_destroy(crm.orders);
 	db_destroy(crm.feed);
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);

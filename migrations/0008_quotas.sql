@@ -26,6 +26,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('paid_out', 'store', 'fen', 'day', 'alert', 500000, 60),
 	('cash_refunds', 'store', 'fen', 'day', 'alert', 500000, 62), -- of sales
 	('gateway_refunds', 'store', 'fen', 'day', 'refused', 500000, 65), -- beyond it, they wait for finance
+	('order_refunds', 'store', 'fen', 'day', 'refused', 1000000, 67), -- the same, of online orders before Start
 	('points_earned', 'store', 'points', 'day', 'alert', 500000, 70),
 	('points_debt', 'store', 'points', 'day', 'alert', 10000, 80),
 	('subsidies', 'store', 'fen', 'day', 'alert', 200000, 90),

@@ -38,6 +38,7 @@ struct crmd {
 	struct db *first_page; /* for its most frequent large statement, which only reads */
 	struct db *slow_page; /* for its statements that wait for a lock or take long (CR24) */
 	struct db *stores; /* for store payments, since a cashier waits for them */
+	struct db *orders; /* for the hosts' questions about online orders */
 	struct db *callbacks; /* for the gateways' callbacks */
 	struct db *
 		codes; /* for its sign-in codes, so that a flood of requests for codes delays no page */

@@ -337,7 +337,8 @@ BEGIN
 	-- This comes last, because a cashier's question may wait for the payments that it locks.
 	PERFORM crm.follow_store_payments(ranges, now);
 	PERFORM crm.report_left_payments() WHERE with_chores;
-	PERFORM crm.follow_payouts(ranges, now) WHERE ranges IS NOT NULL;
+	PERFORM crm.follow_payouts(ranges, now), crm.follow_orders(ranges, now) WHERE ranges IS NOT NULL;
+	PERFORM crm.tend_orders(now) WHERE with_chores;
 	n_events := cardinality(events);
 	state := (SELECT x.state FROM crm.follower x);
 	has_more := has_more OR state NOT IN ('following', 'fitting');

@@ -66,10 +66,11 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		('trib', 'lost', 'upgrades', '{upgrade, host}'),
 		('crm', 'working', NULL, '{
 			instance, sender, follower, cursor, skipped, event, event_head, erasure, visit, member, model,
-			campaigner, late_store, payment_file, bill_fetch
+			campaigner, late_store, payment_file, bill_fetch, board
 		}'),
 		('crm', 'kept_outside', NULL, '{
-			data_key, settings_copy, opt_out, opt_out_line, revoked, payment, refund, subscription
+			data_key, settings_copy, opt_out, opt_out_line, revoked, payment, refund, subscription,
+			online_order
 		}'),
 		('crm', 'lost', NULL, '{
 			outbox, enrolment, prediction, joiner, referral_code, code, code_day, session, sign_in,
@@ -92,7 +93,7 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		}'),
 		('host', 'kept_outside', NULL, '{
 			rule_set, rule_part, account, card, card_state, account_cards, member, membership_facts, slice,
-			issued_lot, payment
+			issued_lot, payment, online_order
 		}'),
 		('host', 'lost', NULL, '{pairing, code_use, staff_event, refused_sale, uptime, slip}'),
 		('host', 'lost', 'lanes', '{lane, printer}'),

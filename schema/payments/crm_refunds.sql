@@ -180,11 +180,23 @@ CREATE OR REPLACE FUNCTION crm.drop_void_refund(of_payment text) RETURNS boolean
 	SELECT NOT EXISTS (SELECT FROM crm.refund WHERE payment = of_payment AND kind = 'void');
 $$;
 
--- Counts a refund against a store's quota, as trib.quota_take() does. It writes nothing else of `trib`.
+-- Counts a refund against a store's quota, as trib.quota_take() does. It writes nothing else of `trib`. Any customer can
+-- cause the refund of an online order that nobody has started, so those have a quota of their own.
 CREATE OR REPLACE FUNCTION crm.take_refund_quota(of_store text, amount bigint, id text)
 RETURNS boolean
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-	SELECT trib.quota_take('gateway_refunds', 'store', code, amount, id) FROM trib.store WHERE code = of_store
+	SELECT trib.quota_take(
+		CASE WHEN EXISTS (
+			SELECT
+			FROM crm.refund r
+			JOIN crm.payment p ON p.number = r.payment AND p.is_link
+			JOIN crm.online_order o ON o.number = p.order_no AND o.node = p.node
+			WHERE r.id = $3 AND o.started_at IS NULL AND o.state IN ('unpaid', 'closed', 'placed', 'cancelled')
+		) THEN 'order_refunds' ELSE 'gateway_refunds' END,
+		'store', code, $2, $3
+	)
+	FROM trib.store
+	WHERE code = of_store
 $$;
 
 -- Returns why a payout must not be refunded (SP7), or null. 'unconfirmed' may pass: the gateway has not answered yet,

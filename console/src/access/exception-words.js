@@ -180,6 +180,11 @@ const ADVICE = {
     '请在“支付记录”中查看这笔收款的最新状态。如果确实没有收到钱，请门店向顾客补收。',
     'Look up its present state under Payments. If the money has not arrived, have the store ask the customer for it.',
   ],
+  order_limit_reached: [
+    '该店今天不再接受线上订单。如果订单都是真实的，请在“额度”中调高该店的线上订单额度；否则请先核对支付账单。',
+    'The store takes no more online orders today. If its orders are real, raise its limit under Quotas. ' +
+      'Otherwise compare them with the bill first.',
+  ],
   payment_left: [
     '请向门店核实顾客是否拿到了商品。如果没有，请在“支付记录”中撤销这笔收款，之后此异常会自动关闭。',
     'Ask the store whether the customer has got the goods. If not, void the payment under Payments. ' +

@@ -15,6 +15,7 @@ const IN_FEN = [
   'paid_out',
   'cash_refunds',
   'gateway_refunds',
+  'order_refunds',
   'subsidies',
   'small_changes',
   'revived',
