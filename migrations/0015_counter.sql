@@ -60,6 +60,7 @@ CREATE TABLE trib.article (
 	is_stocked boolean NOT NULL,
 	unit text,
 	is_option boolean NOT NULL DEFAULT false,
+	is_online boolean NOT NULL DEFAULT false, -- false also if it is not on sale
 	PRIMARY KEY (sku, store)
 );
 

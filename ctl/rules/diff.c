@@ -225,6 +225,10 @@ static json_t *articles_of(const struct catalog *c)
 		(void)json_object_set_new(row, "member_price_yuan", yuan_of(a->member_price));
 		(void)json_object_set_new(row, "option_group", json_string(a->option_group));
 		(void)json_object_set_new(row, "options", json_string(a->options));
+		if (a->is_online)
+			(void)json_object_set_new(row, "online", json_true());
+		if (a->lead_hours > 0)
+			(void)json_object_set_new(row, "lead_hours", json_integer(a->lead_hours));
 		if (a->next_day != 0) {
 			char from[DATE_TEXT_BYTES];
 

@@ -175,10 +175,10 @@ BEGIN
 	-- The full join is a merge or hash join, also where trib-hq allows only nested loops otherwise.
 	WITH listed AS (
 		SELECT a.sku, s.store, a.name, a.name_en, a.category, a.cost, a.min_stock, a.is_stocked, a.unit,
-			a.is_option
+			a.is_option, a.is_online
 		FROM jsonb_to_recordset(articles) a(
 			sku text, stores text, name text, name_en text, category text, cost bigint, min_stock bigint,
-			is_stocked boolean, unit text, is_option boolean
+			is_stocked boolean, unit text, is_option boolean, is_online boolean
 		),
 			unnest(coalesce(string_to_array(a.stores, ' '), '{""}')) s(store)
 	),
@@ -205,14 +205,16 @@ BEGIN
 		FROM differing d
 		WHERE (a.sku, a.store) = (d.sku, d.store) AND d.keeps_cost AND d.store = ''
 	)
-	INSERT INTO trib.article (sku, store, name, name_en, category, cost, min_stock, is_stocked, unit, is_option)
+	INSERT INTO trib.article (
+		sku, store, name, name_en, category, cost, min_stock, is_stocked, unit, is_option, is_online
+	)
 	SELECT (wanted).*
 	FROM differing
 	WHERE (wanted).sku IS NOT NULL
 	ON CONFLICT (sku, store) DO UPDATE
-	SET (name, name_en, category, cost, min_stock, is_stocked, unit, is_option) = (
+	SET (name, name_en, category, cost, min_stock, is_stocked, unit, is_option, is_online) = (
 		excluded.name, excluded.name_en, excluded.category, excluded.cost, excluded.min_stock,
-		excluded.is_stocked, excluded.unit, excluded.is_option
+		excluded.is_stocked, excluded.unit, excluded.is_option, excluded.is_online
 	);
 
 	PERFORM trib.save_rule_names(parts, version) FROM trib.rule_set WHERE version = of_version;

@@ -219,6 +219,8 @@ static const struct catalog_column columns[] = {
 	  NULL },
 	{ "options", "Own options", "专用做法编码", "", NULL },
 	{ "points", "Points", "兑换积分", "", rewrite_points },
+	{ "online", "Order online", "线上点单", "", rewrite_flag },
+	{ "lead_hours", "Hours of notice", "提前预订小时数", "", rewrite_points },
 	{ "stores", "Only in stores", "仅限门店", "", NULL },
 	{ "stocked", "Stocked", "管理库存", "是否管理库存|库存管理|trackstock", rewrite_flag },
 	{ "service", "Is a service", "是否服务项目", "是否服务", rewrite_flag },

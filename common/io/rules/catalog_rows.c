@@ -19,6 +19,7 @@
 #define LIST_MAX_BYTES 16384
 #define NUMBER_MAX_DIGITS 7 /* a barcode in the wrong column has more */
 #define NO_OPTIONS "-" /* an empty cell leaves an article those of its category */
+#define LEAD_HOURS_MAX 720 /* an online order is picked up within 30 days */
 #define QUANTITY_MAX_DIGITS 6 /* as STOCK_QTY_MAX */
 
 enum column {
@@ -45,6 +46,8 @@ enum column {
 	COLUMN_NEXT_FROM,
 	COLUMN_OPTION_GROUP,
 	COLUMN_OPTIONS,
+	COLUMN_ONLINE,
+	COLUMN_LEAD_HOURS,
 	N_COLUMNS
 };
 
@@ -70,7 +73,9 @@ static const char *const headings[N_COLUMNS] = { "sku",
 						 "next_price_yuan",
 						 "next_from",
 						 "option_group",
-						 "options" };
+						 "options",
+						 "online",
+						 "lead_hours" };
 
 bool catalog_is_heading(const char *text)
 {
@@ -452,6 +457,24 @@ static void read_next_price(struct reader *r, struct article *a)
 	r->o->catalog.has_next_prices = true;
 }
 
+/* An option follows its drink, so its own mark counts for nothing. */
+static void read_online(struct reader *r, struct article *a)
+{
+	const char *text = r->cells[COLUMN_LEAD_HOURS];
+	int64_t hours = 0;
+
+	a->is_online = read_yes(r, COLUMN_ONLINE, false) && a->option_for == NULL;
+	if (a->is_online && a->unit_grams != 0)
+		fail(r, COLUMN_ONLINE,
+		     "an article that is sold by weight cannot be ordered online");
+	else if (a->is_online && a->price == ARTICLE_NO_AMOUNT)
+		fail(r, COLUMN_ONLINE, "an article without a price cannot be ordered online");
+	if (text != NULL &&
+	    (parse_decimal(text, NUMBER_MAX_DIGITS, 0, &hours) != 0 || hours > LEAD_HOURS_MAX))
+		fail(r, COLUMN_LEAD_HOURS, "must be whole hours from 0 to 720, or empty");
+	a->lead_hours = (int32_t)hours;
+}
+
 static void read_row(struct reader *r)
 {
 	struct article *a = &r->o->rows[r->o->catalog.n];
@@ -470,6 +493,7 @@ static void read_row(struct reader *r)
 	a->cost = read_yuan(r, COLUMN_COST);
 	read_unit(r, a);
 	read_options(r, a);
+	read_online(r, a);
 	a->points = read_whole(r, COLUMN_POINTS, 1, 0);
 	a->min_stock = read_whole(r, COLUMN_MIN_STOCK, 0, ARTICLE_NO_AMOUNT);
 	a->member_price = read_yuan(r, COLUMN_MEMBER_PRICE);

@@ -156,6 +156,9 @@ static const struct {
 	{ "has a NUL byte", "含有 NUL 字节" },
 	/* of the catalog */
 	{ "an option cannot be sold by weight", "做法或加料不能按重量销售" },
+	{ "an article that is sold by weight cannot be ordered online", "称重商品不能线上点单" },
+	{ "an article without a price cannot be ordered online", "没有售价的商品不能线上点单" },
+	{ "must be whole hours from 0 to 720, or empty", "须为 0 至 720 的整数小时，或留空" },
 	{ "is listed twice", "重复" },
 	{ "must be patterns such as 21IIIIIAAAAAC: digits, I for the article, "
 	  "A for fen or W for grams, X for a digit to ignore, and C or X at the end",

@@ -6,6 +6,7 @@ import { checkGroup, groupRows, groupsIn, numberOptions, optionsFor } from './op
 import {
   YUAN_MISTAKE,
   bytesOf,
+  canBeOnline,
   categoryCells,
   following,
   isOnSale,
@@ -16,11 +17,11 @@ import {
 } from './rows.js'
 
 const AMOUNTS = ['price_yuan', 'member_price_yuan', 'cost_yuan']
-const NUMBERS = ['points', 'min_stock']
+const NUMBERS = ['points', 'min_stock', 'lead_hours']
 const MAX_BYTES = { name: 200, name_en: 200, category: 64, unit: 64, sku: 64 }
 
 /* The headings of the fields that are folded under "More". */
-export const RARE = ['sku', 'barcodes', 'unit', 'name_en', ...NUMBERS]
+export const RARE = ['sku', 'barcodes', 'unit', 'name_en', 'points', 'min_stock']
 
 const storeDraft = row => ({
   key: row.name.stores,
@@ -110,6 +111,8 @@ export function checkArticle(draft, catalog, article) {
   for (const key of NUMBERS)
     if (!/^\d{0,7}$/.test(draft[key].normalize('NFKC').trim()))
       mistakes[key] = t('请填写整数。', 'Enter a whole number.')
+  if (draft.online && !canBeOnline(draft))
+    mistakes.online = t('称重商品和未定价的商品不能线上点单。', 'It needs a price, and must not be sold by weight.')
   draft.mistakes = mistakes
   if (draft.from !== null) checkDay(draft, article)
   checkCodes(draft, catalog, article)

@@ -10,7 +10,7 @@ import { notify, notifyWarning } from '../parts/notify.js'
 import { errorInWords } from '../parts/reasons.js'
 import { may, user } from '../session.js'
 import { RARE, articleDraft, articleRows, checkArticle, countUnnumbered } from './article-draft.js'
-import { More, NextPrice, Options, StoreTerms } from './article-parts.js'
+import { More, NextPrice, Online, Options, StoreTerms } from './article-parts.js'
 import { categoryName } from './catalog-file.js'
 import { Picture, details, pictureOf, readDetails, readPicture, saveDetails, urlOf } from './details.js'
 import { Amount, Link, Mistake, Text, showMistake } from './fields.js'
@@ -237,6 +237,7 @@ export const ArticleForm = {
           </div>
           <${NextPrice} part=${draft} cells=${article?.cells} />
           <${Text} of=${view} name="description" label=${t('简介', 'Description')} more=${{ maxlength: 300 }} />
+          ${!(article && isOption(article)) && html`<${Online} draft=${draft} />`}
           ${!(article && isOption(article)) && html`<${Options} ...${{ draft, view, catalog, groups }} />`}
           <${StoreTerms} ...${{ draft, view, article }} />
           <${More} draft=${draft} view=${view} remove=${article && remove} />

@@ -5,13 +5,13 @@ import { t } from '../language.js'
 import { load } from '../api.js'
 import { count, day, local } from '../format.js'
 import { askToChange } from '../offers/change-list.js'
-import { notifyError } from '../parts/notify.js'
+import { notifyError, notifyWarning } from '../parts/notify.js'
 import { may } from '../session.js'
 import { yuanInWords } from './article-parts.js'
 import { matching } from './article-search.js'
 import { categoryName } from './catalog-file.js'
 import { Picture, pictureOf, readDetails } from './details.js'
-import { catalogChanges, catalogIn, isOnSale, nameOf, withCells } from './rows.js'
+import { canBeOnline, catalogChanges, catalogIn, isOnSale, isOnline, isOption, nameOf, withCells } from './rows.js'
 
 const PAGE_ROWS = 20
 const SOLD_DAYS = 30
@@ -33,6 +33,12 @@ function switched(article, isOn) {
     isOnSale(row) === isOn || (isOn && excludes(row, i)) ? row : withCells(row, { on_sale: isOn ? 'yes' : 'no' }),
   )
 }
+
+/* An option needs no mark. */
+const marked = (row, isOn) =>
+  isOnline(row) === isOn || (isOn && (isOption(row) || !canBeOnline(row.cells)))
+    ? row
+    : withCells(row, { online: isOn ? 'yes' : '' })
 
 /* What awaits approval for each SKU: a new price, or true. */
 function awaited(proposals) {
@@ -57,6 +63,7 @@ function Price({ article: { cells, rows }, waiting }) {
 
 function Row({ article, categories, isOpen, isChosen, waiting, sold, act }) {
   const name = nameOf(article)
+  const notes = [categoryName(categories, article.cells.category ?? ''), isOnline(article) && t('线上点单', 'Online')]
   return html`<tr class=${{ open: isOpen }}>
     <td>
       <div class="article-cell">
@@ -71,7 +78,7 @@ function Row({ article, categories, isOpen, isChosen, waiting, sold, act }) {
         }
         <button type="button" aria-current=${isOpen} onClick=${act.open}>
           <${Picture} url=${pictureOf(article.sku)} name=${name} />
-          <span><b>${name}</b><small>${categoryName(categories, article.cells.category ?? '')}</small></span>
+          <span><b>${name}</b><small>${notes.filter(Boolean).join(' · ')}</small></span>
         </button>
       </div>
     </td>
@@ -180,6 +187,14 @@ export const ArticleList = {
         switched(article, isOn),
       )
 
+    function setOnline(articles, isOn) {
+      if (isOn && articles.some(article => !isOption(article) && !canBeOnline(article.cells)))
+        notifyWarning(t('已跳过称重商品和未定价的商品。', 'Articles by weight or without a price were left out.'))
+      propose(articles, isOn ? t('加入线上点单', 'Offered online') : t('移出线上点单', 'Taken offline'), article =>
+        article.rows.map(row => marked(row, isOn)),
+      )
+    }
+
     function soldInWords(sku) {
       if (sold.value.has(sku)) return count(sold.value.get(sku))
       return report.data && sold.value.size < 1000 ? '0' : '—'
@@ -214,6 +229,8 @@ export const ArticleList = {
             <span>${t(`已选 ${chosen.length} 个`, `Chosen: ${chosen.length}`)}</span>
             ${button(t('上架', 'Put on sale'), () => setOnSale(chosen, true))}
             ${button(t('下架', 'Take off sale'), () => setOnSale(chosen, false))}
+            ${button(t('加入线上点单', 'Offer online'), () => setOnline(chosen, true))}
+            ${button(t('移出线上点单', 'Take offline'), () => setOnline(chosen, false))}
             ${button(t('删除', 'Remove'), () => propose(chosen, t('删除商品', 'Removal of articles'), () => []))}
           </p>`
         }

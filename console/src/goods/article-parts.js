@@ -6,7 +6,7 @@ import { day, money } from '../format.js'
 import { scaled } from '../offers/fields.js'
 import { storeName } from '../parts/names.js'
 import { chosenOptions, newStoreDraft, rowOfStores } from './article-draft.js'
-import { Amount, Check, Fold, Link, Stores, Text } from './fields.js'
+import { Amount, Check, Fold, Link, Mistake, Stores, Text } from './fields.js'
 import { GroupFields, groupDraft } from './option-group.js'
 import { nameOf } from './rows.js'
 
@@ -125,6 +125,26 @@ export function StoreTerms({ draft, view, article }) {
     }}
   <//>`
 }
+
+export const Online = ({ draft }) => html`<div class="field-row pairs">
+  <div class="checks">
+    <${Check}
+      label=${t('顾客可线上点单', 'Customers can order it online')}
+      isChecked=${draft.online}
+      set=${isChecked => (draft.online = isChecked)}
+    />
+    <${Mistake} text=${draft.online && draft.mistakes.online} />
+  </div>
+  ${
+    (draft.online || draft.mistakes.lead_hours) &&
+    html`<${Text}
+    of=${draft}
+    name="lead_hours"
+    label=${t('需提前预订（小时）', 'Hours of notice')}
+    more=${{ inputmode: 'numeric', placeholder: t('无需提前', 'None') }}
+  />`
+  }
+</div>`
 
 /* `remove` is absent for a new article. */
 export function More({ draft, view, remove }) {

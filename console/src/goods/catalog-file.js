@@ -26,6 +26,8 @@ export const columns = () => ({
   stocked: t('管理库存', 'Stocked'),
   min_stock: t('最低库存', 'Minimum stock'),
   first_count: t('期初库存', 'First count'),
+  online: t('线上点单', 'Order online'),
+  lead_hours: t('提前预订小时数', 'Hours of notice'),
   on_sale: t('在售', 'On sale'),
 })
 
@@ -37,7 +39,7 @@ export const columnTitles = () => ({
 })
 
 /* The columns that say yes or no, and what an empty cell means. */
-export const FLAGS = { service: false, stocked: false, on_sale: true }
+export const FLAGS = { service: false, stocked: false, online: false, on_sale: true }
 export const isYes = (key, cell) => (cell.trim() === '' ? FLAGS[key] : /^(yes|y|是|1|true)$/i.test(cell.trim()))
 
 /* The name of a rule file's catalog, or undefined. */

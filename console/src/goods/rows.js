@@ -58,6 +58,9 @@ export function catalogIn(source) {
 
 export const nameOf = ({ cells }) => inLanguage(cells.name, cells.name_en)
 export const isOption = ({ cells }) => Boolean(cells.option_for || cells.option_group)
+export const isOnline = ({ cells }) => isYes('online', cells.online ?? '')
+export const canBeOnline = ({ price_yuan: price = '', unit = '' }) =>
+  price.trim() !== '' && !/^(kg|公斤|千克|斤|市斤)$/i.test(unit.trim())
 export const isOnSale = ({ cells }) => isYes('on_sale', cells.on_sale ?? '')
 
 /* The cells of a row in the category that the user has typed: one that has this name in either language or this id, or

@@ -38,14 +38,15 @@ static void add_article(json_t *all, const struct rule_file *file, const struct 
 		names = json_object_get(json_object_get(file->names, "category"), a->category);
 	(void)json_array_append_new(
 		all,
-		json_pack("{s:s, s:s*, s:s, s:s*, s:s*, s:O*, s:O*, s:o*, s:o*, s:b, s:s*, s:b}",
-			  "sku", a->sku, "stores", a->stores, "name", a->name, "name_en",
-			  a->name_en, "category", a->category, "category_name",
-			  json_object_get(names, "zh"), "category_name_en",
-			  json_object_get(names, "en"), "cost",
-			  a->cost != ARTICLE_NO_AMOUNT ? json_integer(a->cost) : NULL, "min_stock",
-			  has_minimum ? json_integer(a->min_stock) : NULL, "is_stocked",
-			  a->is_stocked, "unit", a->unit, "is_option", a->option_for != NULL));
+		json_pack(
+			"{s:s, s:s*, s:s, s:s*, s:s*, s:O*, s:O*, s:o*, s:o*, s:b, s:s*, s:b, s:b}",
+			"sku", a->sku, "stores", a->stores, "name", a->name, "name_en", a->name_en,
+			"category", a->category, "category_name", json_object_get(names, "zh"),
+			"category_name_en", json_object_get(names, "en"), "cost",
+			a->cost != ARTICLE_NO_AMOUNT ? json_integer(a->cost) : NULL, "min_stock",
+			has_minimum ? json_integer(a->min_stock) : NULL, "is_stocked",
+			a->is_stocked, "unit", a->unit, "is_option", a->option_for != NULL,
+			"is_online", a->is_online && a->is_on_sale));
 }
 
 char *report_articles_json(const PGresult *rules)

@@ -129,6 +129,9 @@ class Files(unittest.TestCase):
                 ("名称,堂食单价,外卖单价\n茶,5,6\n", "call one column Name, and one Price", "“名称”和“售价”"),
                 (head.strip() + ",options\nA,a,c,1,B\n", "no option has the SKU 'B'", "没有编码为“B”的做法"),
                 (head.strip() + ",option_group,options\nA,a,c,1,g,A\n", "cannot have options", "不能再带做法"),
+                ("名称,单位,售价,线上点单\n梨,斤,6,是\n", "by weight cannot be ordered online", "称重商品不能线上点单"),
+                (head.strip() + ",online\nA,a,c,,yes\n", "without a price cannot be ordered", "没有售价的商品"),
+                (head.strip() + ",lead_hours\nA,a,c,1,721\n", "whole hours from 0 to 720", "0 至 720"),
                 (head, "new.csv: has no articles", "没有商品"),
                 (b"\xd0\xcf\x11\xe0", "it is an old .xls file", "另存为"),
                 (many_articles(20001), "line 20002: a catalog has at most 20000 rows", "最多 20000 行")):
