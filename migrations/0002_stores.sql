@@ -78,6 +78,9 @@ CREATE TABLE trib.store (
 	cutoff_min integer NOT NULL CHECK (cutoff_min BETWEEN 0 AND 1439),
 	state text NOT NULL CHECK (state IN ('new', 'enrolled', 'fenced', 'closed')),
 	created_at timestamptz NOT NULL DEFAULT now(),
+	takes_orders boolean NOT NULL DEFAULT false, -- these three are for online orders: see trib.ordering_settings()
+	prepare_min integer NOT NULL DEFAULT 10,
+	orders_per_quarter integer NOT NULL DEFAULT 20,
 	successor_store integer REFERENCES trib.store, -- the home of a closed store's accounts
 	-- The signing key to which HQ has promised the next incarnation (B35). It stays while that incarnation only
 	-- carries the entries of a forked journal.
@@ -87,6 +90,7 @@ CREATE TABLE trib.store (
 	address text,
 	allows_top_ups boolean NOT NULL DEFAULT true -- false after `tribctl store set --top-ups no`
 );
+CREATE INDEX ON trib.store (store) WHERE takes_orders;
 
 -- The names under which reports show a store.
 CREATE TABLE trib.store_name (
@@ -165,6 +169,7 @@ CREATE TABLE trib.incarnation (
 	announced_misses bigint DEFAULT 100,
 	announced_queue bigint[] NOT NULL DEFAULT '{0, 0}', -- see trib.queue_limits()
 	announced_wallets integer DEFAULT 0, -- see trib.store_wallets(); null: not known after a restore
+	announced_ordering jsonb,      -- see trib.ordering_settings()
 	announced_ambiguous bigint NOT NULL DEFAULT 0, -- the highest `change_no` of trib.ambiguous_txn that it was sent
 	announced_upgrade bigint,      -- the target in its last settings
 	till_code jsonb,               -- the last code that HQ has made for one of its tills: see trib.staff_of_host()

@@ -144,7 +144,7 @@ CREATE TYPE trib.back AS (
 	entity text, time_zone text, cutoff_min integer,
 	account uuid, tier text, tier_no bigint, slices bigint[], of_store integer, of_incarnation integer,
 	of_seq bigint, refunded bigint, version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
-	years integer, staff jsonb, allows_top_ups boolean, is_refill boolean, queue_limits bigint[]
+	years integer, staff jsonb, allows_top_ups boolean, is_refill boolean, queue_limits bigint[], ordering jsonb
 );
 
 -- What trib-backup reports, for the doctor and for relays that prune their spools. Each tool has one row.

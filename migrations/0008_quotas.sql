@@ -21,6 +21,8 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('queued', 'store', 'fen', 'unpaid', 'refused', 0, 37), -- 0: the store queues no orders
 	('queued_per_card', 'store', 'fen', 'unpaid', 'refused', 20000, 38),
 	('receipts', 'store', 'count', 'hour', 'refused', 60, 40),
+	('online_orders', 'store', 'fen', 'day', 'refused', 1000000, 42), -- at shelf prices
+	('ordered_per_account', 'store', 'fen', 'day', 'refused', 200000, 43), -- value and points, for each account
 	('issued', 'store', 'fen', 'day', 'alert', 10000000, 50),
 	('unverifiable', 'store', 'fen', 'day', 'alert', 200000, 55), -- collected by the tender `other`
 	('paid_out', 'store', 'fen', 'day', 'alert', 500000, 60),

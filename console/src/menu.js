@@ -8,6 +8,7 @@
 import { Appointments } from './service/appointments.js'
 import { Campaigns } from './marketing/campaigns.js'
 import { FollowUps } from './marketing/follow-ups.js'
+import { Ordering, orderingTitle } from './service/ordering/screen.js'
 import { Payments } from './payments/payments.js'
 import { Integrations } from './marketing/integrations.js'
 import { Brand } from './service/brand.js'
@@ -101,6 +102,7 @@ const ORDERS = {
         words: '流水 小票 退款 退货 receipt refund',
       }),
     ),
+    alone(crmPage('/ordering', 'stores', orderingTitle, Ordering, { words: '自取 预订 小程序 order ahead pick-up' })),
     alone(
       crmPage('/appointments', 'cards rules', text('预约', 'Appointments'), Appointments, { words: '排班 booking' }),
     ),

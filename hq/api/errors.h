@@ -421,6 +421,18 @@ struct http_request;
 	X(HQ_ERROR_STORE_CLOSED, 409, "store_closed", \
 	  "该门店已闭店。如重新开业，请用新的门店代码入网。", \
 	  "This store is closed. If it opens again, enrol it with a new code.") \
+	X(HQ_ERROR_ORDERING_WITHOUT_HOST, 409, "ordering_not_ready", \
+	  "该门店的主机尚未入网，不能开通线上点单。", \
+	  "This store has no host, so it cannot take online orders yet.") \
+	X(HQ_ERROR_ORDERING_WITHOUT_HOURS, 409, "ordering_not_ready", \
+	  "请先填写该门店的营业时间，再开通线上点单。", \
+	  "Enter this store's opening hours before you switch online orders on.") \
+	X(HQ_ERROR_ORDERING_WITHOUT_ARTICLES, 409, "ordering_not_ready", \
+	  "该门店没有可线上点单的商品。请先在商品中勾选“线上点单”；刚修改的，请半分钟后再试。", \
+	  "This store has no article that can be ordered online. Mark some, and try again in half a minute.") \
+	X(HQ_ERROR_ORDERING_WITHOUT_STAFF, 409, "ordering_not_ready", \
+	  "该门店没有可接单的员工。请先添加有收银权限的员工。", \
+	  "Nobody could serve this store's online orders. First add an employee who may sell.") \
 	X(HQ_ERROR_NO_HOME, 409, "no_home", \
 	  "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。", \
 	  "The store's cards need a new home, which must be another store with a host.") \

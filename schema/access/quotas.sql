@@ -77,6 +77,14 @@ BEGIN
 END
 $$;
 
+-- Returns a store's OrderingSettings, or null if it takes no online orders. `most` is its quota `online_orders`.
+CREATE OR REPLACE FUNCTION trib.ordering_settings(s trib.store, most bigint) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT CASE WHEN s.takes_orders AND s.hours IS NOT NULL THEN jsonb_build_object(
+		'hours', s.hours, 'prepare_min', s.prepare_min, 'orders_per_quarter', s.orders_per_quarter,
+		'daily_limit', coalesce(most, -1)
+	) END
+$$;
+
 -- Returns the quotas that a change to `new_value` is about. A null quota or scope means all of them. But lifting all
 -- quotas leaves the limits of loss prevention: these hinder nobody, and without them its report would be empty.
 -- It also leaves those of queued orders, so that nobody takes on their risk by accident.
@@ -345,8 +353,10 @@ BEGIN
 			WHERE topic = 'queued_unpaid' AND period = 'day' AND store = node
 				AND day > trib.quota_today(of_scope, of_subject) - 30
 		);
-	WHEN 'misses', 'queued_per_card' THEN
+	WHEN 'misses', 'queued_per_card', 'online_orders' THEN
 		RETURN NULL; -- Only the agent counts them.
+	WHEN 'ordered_per_account' THEN
+		RETURN NULL; -- It is about single accounts.
 	WHEN 'loss_refunds', 'loss_refund_percent', 'loss_cancel_minutes', 'loss_account_sales' THEN
 		RETURN NULL; -- They are about single cashiers, orders and accounts.
 	ELSE

@@ -264,16 +264,33 @@ BEGIN
 END
 $$;
 
--- Recovers the limits of queued orders that a store was sent, as limits of that store. The message does not say whether
--- a limit was temporary, so one that is higher than the database's lasts for a week.
-CREATE OR REPLACE FUNCTION trib.take_queue_limits(node integer, limits bigint[]) RETURNS void LANGUAGE sql AS $$
+-- Recovers a limit that a store was sent, as a limit of that store; -1 means none. The message does not say whether a
+-- limit was temporary, so one that is higher than the database's lasts for a week.
+CREATE OR REPLACE FUNCTION trib.take_limit(node integer, quota text, most bigint) RETURNS void LANGUAGE sql AS $$
 	SELECT trib.set_quota(
-		q.quota, 'store', s.code, coalesce(sent::text, 'none'),
+		quota, 'store', s.code, coalesce(sent::text, 'none'),
 		CASE WHEN sent IS NULL OR sent > here THEN trib.chain_today() + 7 END, 'recovered after a restore'
 	)
-	FROM trib.store s, unnest('{queued, queued_per_card}'::text[], limits) q(quota, most),
-		nullif(q.most, -1) sent, trib.store_quota(q.quota, node) here
-	WHERE s.store = node AND sent IS DISTINCT FROM here AND (q.quota = 'queued' OR limits[1] <> 0)
+	FROM trib.store s, nullif(most, -1) sent, trib.store_quota(quota, node) here
+	WHERE s.store = node AND sent IS DISTINCT FROM here
+$$;
+
+-- Recovers the limits of queued orders that a store was sent.
+CREATE OR REPLACE FUNCTION trib.take_queue_limits(node integer, limits bigint[]) RETURNS void LANGUAGE sql AS $$
+	SELECT trib.take_limit(node, 'queued', limits[1]);
+	SELECT trib.take_limit(node, 'queued_per_card', limits[2]) WHERE limits[1] <> 0
+$$;
+
+-- Recovers what trib.ordering_settings() had returned for a store. Null switches its online orders off.
+CREATE OR REPLACE FUNCTION trib.take_ordering(node integer, sent jsonb) RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.store s
+	SET takes_orders = sent IS NOT NULL, hours = coalesce(o.hours, s.hours),
+		prepare_min = coalesce(o.prepare_min, s.prepare_min),
+		orders_per_quarter = coalesce(o.orders_per_quarter, s.orders_per_quarter)
+	FROM jsonb_to_record(coalesce(sent, '{}')) o(hours int2[], prepare_min integer, orders_per_quarter integer)
+	WHERE s.store = node;
+
+	SELECT trib.take_limit(node, 'online_orders', (sent->'daily_limit')::bigint) WHERE sent IS NOT NULL
 $$;
 
 -- Recovers a store's settings and its move to another region. Only those of the newest incarnation change the store.
@@ -283,12 +300,13 @@ CREATE OR REPLACE FUNCTION trib.take_settings(b trib.back) RETURNS void LANGUAGE
 		allows_top_ups = b.allows_top_ups
 	WHERE store = b.store AND b.incarnation = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
 
-	SELECT trib.take_queue_limits(b.store, b.queue_limits)
+	SELECT trib.take_queue_limits(b.store, b.queue_limits), trib.take_ordering(b.store, b.ordering)
 	WHERE b.queue_limits IS NOT NULL
 		AND b.incarnation = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
 
 	UPDATE trib.incarnation
-	SET announced_queue = b.queue_limits, announced_wallets = CASE WHEN announced_wallets = 0 THEN 0 END
+	SET announced_queue = b.queue_limits, announced_wallets = CASE WHEN announced_wallets = 0 THEN 0 END,
+		announced_ordering = b.ordering
 	WHERE store = b.store AND incarnation = b.incarnation AND b.queue_limits IS NOT NULL;
 
 	UPDATE trib.incarnation

@@ -159,6 +159,7 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 		a->forbids_top_ups = ev->settings.forbids_top_ups;
 		a->queued_limit = ev->settings.queued_limit;
 		a->queued_per_card_limit = ev->settings.queued_per_card_limit;
+		a->ordering = ev->settings.ordering;
 		a->region = ev->settings.region > 0 ? ev->settings.region : a->id.region;
 		a->is_fenced = ev->settings.is_fenced;
 		break;

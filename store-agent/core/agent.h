@@ -79,6 +79,7 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
+#include "common/core/pickup.h"
 #include "common/core/sync.h"
 #include "store-agent/core/agent_clock.h"
 #include "store-agent/core/agent_command.h"
@@ -181,6 +182,7 @@ struct agent_event {
 			uint32_t entry_format; /* the highest that HQ books */
 			bool forbids_top_ups;
 			int64_t queued_limit, queued_per_card_limit; /* quotas, in fen; 0: off */
+			struct ordering_settings ordering;
 			bool is_fenced; /* the down log ends with Ended */
 		} settings;
 		struct {
@@ -492,6 +494,7 @@ struct agent {
 	uint32_t entry_format; /* the same */
 	bool forbids_top_ups; /* the same */
 	int64_t queued_limit, queued_per_card_limit; /* the same */
+	struct ordering_settings ordering; /* the same */
 	char held_store[STORE_CODE_MAX]; /* of the answer under way */
 
 	enum agent_link link;

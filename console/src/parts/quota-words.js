@@ -10,6 +10,8 @@ const IN_FEN = [
   'refilled',
   'queued',
   'queued_per_card',
+  'online_orders',
+  'ordered_per_account',
   'issued',
   'unverifiable',
   'paid_out',

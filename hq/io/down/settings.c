@@ -209,6 +209,24 @@ static void set_ambiguous(Trib__V1__DownMessage *m, const json_t *rows)
 	}
 }
 
+/* Read what trib.ordering_settings() has returned. The result is valid until the next call. */
+static Trib__V1__OrderingSettings *read_ordering(const char *text)
+{
+	static Trib__V1__OrderingSettings m;
+	static uint32_t hours[2 * 7];
+	json_t *o = xcheck(json_loads(text, 0, NULL));
+
+	trib__v1__ordering_settings__init(&m);
+	for (m.hours = hours; m.n_hours < sizeof(hours) / sizeof(hours[0]); m.n_hours++)
+		hours[m.n_hours] = (uint32_t)json_integer_value(
+			json_array_get(json_object_get(o, "hours"), m.n_hours));
+	m.prepare_min = (uint32_t)json_integer_value(json_object_get(o, "prepare_min"));
+	m.orders_per_quarter = (uint32_t)json_integer_value(json_object_get(o, "orders_per_quarter"));
+	m.daily_limit = json_integer_value(json_object_get(o, "daily_limit"));
+	json_decref(o);
+	return &m;
+}
+
 static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *r, int row)
 {
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
@@ -224,6 +242,8 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	body.has_queued_limit = body.has_queued_per_card_limit = 1;
 	body.wallets = (uint32_t)pg_int(r, row, DUE_WALLETS);
 	body.has_wallets = body.wallets != 0;
+	if (!pg_null(r, row, DUE_ORDERING))
+		body.ordering = read_ordering(pg_text(r, row, DUE_ORDERING));
 	settings_set_region(announcement.h, &body, s->region);
 	body.upgrade =
 		settings_upgrade_target(pg_int(r, row, DUE_UPGRADE), pg_text(r, row, DUE_TARGET));
@@ -252,9 +272,10 @@ static int fill(void *ctx, struct down_op *op)
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
 	struct sqltext misses = { 0 }, staff = { 0 }, top_ups = { 0 }, upgrades = { 0 };
 	struct sqltext queued = { 0 }, per_card = { 0 }, wallets = { 0 }, ambiguous = { 0 };
+	struct sqltext orderings = { 0 };
 	struct book_statement record = {
 		.sql = record_sql,
-		.n_params = 13,
+		.n_params = 14,
 	};
 	int ret = 0;
 
@@ -279,6 +300,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_int(&per_card, pg_int(a->rows, i, DUE_QUEUED_PER_CARD_LIMIT));
 		sqltext_item_int(&wallets, pg_int(a->rows, i, DUE_WALLETS));
 		sqltext_item_int(&ambiguous, pg_int(a->rows, i, DUE_AMBIGUOUS_NO));
+		sqltext_item_bytes(&orderings, pg_text(a->rows, i, DUE_ORDERING), strlen(pg_text(a->rows, i, DUE_ORDERING)));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
@@ -293,6 +315,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_array_end(&per_card);
 	sqltext_array_end(&wallets);
 	sqltext_array_end(&ambiguous);
+	sqltext_array_end(&orderings);
 	record.values[0] = stores.data;
 	record.values[1] = incarnations.data;
 	record.values[2] = settings_kinds();
@@ -306,6 +329,7 @@ static int fill(void *ctx, struct down_op *op)
 	record.values[10] = per_card.data;
 	record.values[11] = wallets.data;
 	record.values[12] = ambiguous.data;
+	record.values[13] = orderings.data;
 	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
@@ -320,6 +344,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_finish(&per_card);
 	sqltext_finish(&wallets);
 	sqltext_finish(&ambiguous);
+	sqltext_finish(&orderings);
 	return ret;
 }
 

@@ -3,15 +3,16 @@
  * Both are in the down message StoreSettings. The column `announced_kinds` of an incarnation
  * records which kinds HQ has sent to it last, `announced_misses` which limit of the quota `misses`,
  * `announced_queue` which limits of queued orders, `announced_wallets` which wallets it can charge,
- * `announced_ambiguous` which ambiguous txns, and `announced_upgrade` which target of an upgrade.
+ * `announced_ordering` which settings for online orders, `announced_ambiguous` which ambiguous txns,
+ * and `announced_upgrade` which target of an upgrade.
  *
  *   enrolment ──────────────────> the first StoreSettings, and announced_kinds
  *   a newer HQ starts ──────────> for each store that was sent other kinds: a StoreSettings,
  *                                 and the new announced_kinds
  *   a store's settings change ──> announced_kinds becomes null, so the same follows
  *
- * The message also has the store's staff, its wallets, its limits of queued orders, and the ambiguous txns that it
- * lacks. The one of an enrolment has none of these, so a second one follows it.
+ * The message also has the store's staff, its wallets, its limits of queued orders, its settings for online
+ * orders, and the ambiguous txns that it lacks. The one of an enrolment has none of these, so a second one follows it.
  *
  * HQ writes the message and the record in one transaction, so each store gets each change once. */
 #ifndef TRIB_HQ_SETTINGS_H

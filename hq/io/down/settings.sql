@@ -25,14 +25,15 @@ SET zh = coalesce(@name, n.zh), en = nullif(coalesce(@name_en, n.en), '')
 
 -- name: due(kinds)
 -- columns: store, incarnation, entity, time_zone, cutoff_min, misses_limit, staff, staff_hash, allows_top_ups,
---   upgrade, target, queued_limit, queued_per_card_limit, wallets, ambiguous, ambiguous_no
+--   upgrade, target, queued_limit, queued_per_card_limit, wallets, ambiguous, ambiguous_no, ordering
 -- The active stores to which HQ has not announced these entry kinds. A limit of -1 means none. `ambiguous` has the
 -- changes of trib.ambiguous_txn that a store lacks, up to `ambiguous_no`. Those beyond the limit follow later.
 SELECT i.store, i.incarnation, s.entity, s.time_zone, s.cutoff_min, coalesce(trib.store_quota('misses', i.store), -1),
 	x.staff, hashtextextended(coalesce(x.staff, ''), 0) AS staff_hash, s.allows_top_ups,
 	t.id AS upgrade, t.version AS target, q.limits[1] AS queued_limit, q.limits[2] AS queued_per_card_limit,
 	trib.store_wallets(i.store) AS wallets, a.ambiguous,
-	coalesce(a.change_no, i.announced_ambiguous) AS ambiguous_no
+	coalesce(a.change_no, i.announced_ambiguous) AS ambiguous_no,
+	trib.ordering_settings(s, trib.store_quota('online_orders', i.store)) AS ordering
 FROM trib.incarnation i
 JOIN trib.store s ON s.store = i.store
 CROSS JOIN trib.staff_of_host(i.store, i.incarnation) AS x(staff)
@@ -53,22 +54,24 @@ WHERE i.state = 'active' AND i.store <> 0 AND i.announced_kinds IS DISTINCT FROM
 ORDER BY 1, 2
 
 -- name: record(stores, incarnations, kinds, time_zones, cutoffs, misses_limits, staff_hashes, allows_top_ups,
---   upgrades, queued_limits, queued_per_card_limits, wallets, ambiguous_nos)
+--   upgrades, queued_limits, queued_per_card_limits, wallets, ambiguous_nos, orderings)
 -- Records the announcements. Skips a store that has these kinds already, or whose settings have changed since HQ read
 -- them.
 UPDATE trib.incarnation i
 SET announced_kinds = @kinds::int[], announced_misses = nullif(d.misses_limit, -1),
 	announced_upgrade = nullif(d.upgrade, 0), announced_queue = ARRAY[d.queued, d.per_card],
-	announced_wallets = d.wallets, announced_ambiguous = d.ambiguous_no
+	announced_wallets = d.wallets, announced_ambiguous = d.ambiguous_no, announced_ordering = o.ordering
 FROM unnest(
 	@stores::int[], @incarnations::int[], @time_zones::bytea[], @cutoffs::int[], @misses_limits::bigint[],
 	@staff_hashes::bigint[], @allows_top_ups::bool[], @upgrades::bigint[], @queued_limits::bigint[],
-	@queued_per_card_limits::bigint[], @wallets::int[], @ambiguous_nos::bigint[]
+	@queued_per_card_limits::bigint[], @wallets::int[], @ambiguous_nos::bigint[], @orderings::bytea[]
 ) AS d(
 	store, incarnation, time_zone, cutoff_min, misses_limit, staff_hash, allows_top_ups, upgrade, queued, per_card,
-	wallets, ambiguous_no
+	wallets, ambiguous_no, ordering
 )
 JOIN trib.store s USING (store, cutoff_min, allows_top_ups)
+CROSS JOIN trib.ordering_settings(s, trib.store_quota('online_orders', s.store)) AS o(ordering)
 WHERE i.store = d.store AND i.incarnation = d.incarnation AND s.time_zone = convert_from(d.time_zone, 'UTF8')
 	AND i.announced_kinds IS DISTINCT FROM @kinds::int[]
 	AND hashtextextended(coalesce(trib.staff_of_host(i.store, i.incarnation), ''), 0) = d.staff_hash
+	AND coalesce(o.ordering::text, '') = convert_from(d.ordering, 'UTF8')

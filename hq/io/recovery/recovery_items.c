@@ -150,13 +150,26 @@ static json_t *staff_of(const Trib__V1__StoreStaff *list)
 				list->name_en, "phone", list->phone, "employees", employees));
 }
 
+/* As trib.ordering_settings() has it. */
+static json_t *ordering_of(const Trib__V1__OrderingSettings *o)
+{
+	json_t *hours = json_array();
+
+	for (size_t i = 0; i < o->n_hours; i++)
+		sqljson_append(hours, json_integer(o->hours[i]));
+	return xcheck(json_pack("{s:o, s:I, s:I, s:I}", "hours", hours, "prepare_min",
+				(json_int_t)o->prepare_min, "orders_per_quarter",
+				(json_int_t)o->orders_per_quarter, "daily_limit",
+				(json_int_t)o->daily_limit));
+}
+
 static json_t *settings_of(const Trib__V1__StoreSettings *s, const Trib__V1__StoreStaff *staff)
 {
 	json_t *limits = s->has_queued_limit ? json_pack("[I, I]", (json_int_t)s->queued_limit,
 							 (json_int_t)s->queued_per_card_limit) :
 					       NULL;
 
-	return json_pack("{s:o*, s:o*, s:s, s:s, s:i, s:b, s:o}", "queue_limits", limits, "staff",
+	return json_pack("{s:o*, s:o*, s:o*, s:s, s:s, s:i, s:b, s:o}", "queue_limits", limits, "ordering", s->ordering != NULL ? ordering_of(s->ordering) : NULL, "staff",
 			 staff != NULL ? staff_of(staff) : NULL, "entity", s->entity, "time_zone",
 			 s->time_zone, "cutoff_min", s->cutoff_min, "allows_top_ups",
 			 !s->forbids_top_ups, "region",

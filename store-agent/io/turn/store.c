@@ -92,6 +92,29 @@ static int64_t limit_of(int64_t quota)
 	return quota < 0 ? INT64_MAX : quota;
 }
 
+/* `m` may be NULL. Settings that no HQ should send switch ordering off. */
+static struct ordering_settings ordering_of(const Trib__V1__OrderingSettings *m)
+{
+	const struct ordering_settings off = { .is_on = false };
+	struct ordering_settings o = { .is_on = true };
+	const uint32_t day_min = 24 * 60;
+
+	if (m == NULL || m->n_hours != sizeof(o.hours) / sizeof(o.hours[0]) ||
+	    m->prepare_min > day_min || m->orders_per_quarter > INT32_MAX)
+		return off;
+	for (size_t i = 0; i < m->n_hours; i += 2) {
+		if (m->hours[i] >= day_min || m->hours[i + 1] < m->hours[i] ||
+		    m->hours[i + 1] > m->hours[i] + day_min)
+			return off;
+		o.hours[i] = (uint16_t)m->hours[i];
+		o.hours[i + 1] = (uint16_t)m->hours[i + 1];
+	}
+	o.prepare_min = (int32_t)m->prepare_min;
+	o.orders_per_quarter = (int32_t)m->orders_per_quarter;
+	o.daily_limit = limit_of(m->daily_limit);
+	return o;
+}
+
 void store_load_settings(struct store *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
@@ -119,6 +142,7 @@ void store_load_settings(struct store *s)
 	ev.settings.forbids_top_ups = m != NULL && m->forbids_top_ups;
 	ev.settings.queued_limit = m != NULL ? limit_of(m->queued_limit) : 0;
 	ev.settings.queued_per_card_limit = m != NULL ? limit_of(m->queued_per_card_limit) : 0;
+	ev.settings.ordering = ordering_of(m != NULL ? m->ordering : NULL);
 	for (size_t i = 0; m != NULL && i < m->n_kinds; i++)
 		ev.settings.kinds |= m->kinds[i] < 64 ? UINT64_C(1) << m->kinds[i] : 0;
 	if (s->formats.is_on_trial) { /* without HQ's list, 0 would allow all kinds */

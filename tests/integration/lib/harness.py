@@ -48,7 +48,7 @@ VALGRIND = ("valgrind", "--quiet", "--vgdb=no", "--leak-check=full", "--show-lea
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
                  "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses",
                  "cancelled_packages", "online_refunds", "coupons", "unverifiable", "rewards", "gateway_refunds",
-                 "cash_refunds", "paid_by_hand")
+                 "cash_refunds", "paid_by_hand", "online_orders", "ordered_per_account")
 # In one snapshot: the names of HQ's jobs that are due, and how far each active host's logs have come. Messages for a
 # store without a host are not due, because they wait for its next host.
 PROGRESS = """

@@ -249,12 +249,13 @@ def _(case):
     case.permitted("boss", "POST stores/0190/enroll", {"region": 1, **WHY})
     return [("POST stores/0190/move", {"region": 2, **WHY}), ("POST stores/0190/remove", WHY),
             ("POST stores/0101/settings", {"cutoff_min": 0, **WHY}),
+            ("POST stores/0101/ordering", {"prepare_min": 5, **WHY}),
             ("POST regions/2/settings", {"name": "West", **WHY})]
 
 
 @action("List a store's staff", "查看门店员工")
 def _(_case):
-    return ["GET stores/0101/staff"]
+    return ["GET stores/0101/staff", "GET ordering"]
 
 
 @action("Add an employee", "添加员工")
