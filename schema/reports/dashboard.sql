@@ -224,7 +224,7 @@ LANGUAGE sql STABLE SET work_mem = '32MB' AS $$
 $$;
 
 -- Returns today's figures of each of these stores as JSON, from the result of trib.store_hours().
-CREATE OR REPLACE FUNCTION trib.store_figures(hours trib.store_hour[], stores integer[])
+CREATE OR REPLACE FUNCTION trib.store_figures(hour_sums trib.store_hour[], stores integer[])
 RETURNS TABLE (store integer, today jsonb)
 LANGUAGE sql STABLE AS $$
 	SELECT s.store,
@@ -243,14 +243,14 @@ LANGUAGE sql STABLE AS $$
 			)
 		)
 	FROM unnest(stores) s(store)
-	LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_elapsed
+	LEFT JOIN unnest(hour_sums) h ON h.store = s.store AND h.is_elapsed
 	GROUP BY s.store
 $$;
 
 -- Returns today's sales and top-ups beside last week's, as JSON, from the result of trib.store_hours(). Stores that are
 -- offline or fenced are left out on both sides, because their figures of today are incomplete. `stores` is what
 -- that function was given.
-CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[], stores integer[])
+CREATE OR REPLACE FUNCTION trib.week_comparison(hour_sums trib.store_hour[], stores integer[])
 RETURNS jsonb
 LANGUAGE sql STABLE AS $$
 	WITH offline AS MATERIALIZED (
@@ -264,7 +264,7 @@ LANGUAGE sql STABLE AS $$
 			coalesce(sum(h.amount) FILTER (WHERE h.is_today), 0) AS amount,
 			coalesce(sum(h.amount) FILTER (WHERE NOT h.is_today), 0) AS last_week
 		FROM (VALUES (35, 'top_ups'), (36, 'sales')) k(kind, name)
-		LEFT JOIN unnest(hours) h ON h.kind = k.kind AND h.is_elapsed AND h.store NOT IN (TABLE offline)
+		LEFT JOIN unnest(hour_sums) h ON h.kind = k.kind AND h.is_elapsed AND h.store NOT IN (TABLE offline)
 		GROUP BY k.name
 	)
 	SELECT jsonb_object_agg(name, jsonb_build_object('amount', amount, 'last_week', last_week))
@@ -274,7 +274,7 @@ $$;
 
 -- Returns what `GET /v1/stores?with=today` adds to each of these stores, from the result of trib.store_hours().
 -- `liability` is what customers still have of the value that the store sold. Late days are counted over two weeks.
-CREATE OR REPLACE FUNCTION trib.stores_today(hours trib.store_hour[], stores integer[])
+CREATE OR REPLACE FUNCTION trib.stores_today(hour_sums trib.store_hour[], stores integer[])
 RETURNS TABLE (store integer, more jsonb)
 LANGUAGE sql STABLE AS $$
 	SELECT s.store,
@@ -289,7 +289,7 @@ LANGUAGE sql STABLE AS $$
 		)
 	FROM trib.store s
 	JOIN trib.region r USING (region)
-	JOIN trib.store_figures(hours, stores) t USING (store)
+	JOIN trib.store_figures(hour_sums, stores) t USING (store)
 	LEFT JOIN (
 		SELECT party1 AS store, sum(credit - debit) AS liability
 		FROM trib.posting
