@@ -7,6 +7,7 @@
 #include "ctl/client.h"
 #include "ctl/commands/enrollment.h"
 #include "ctl/commands/options.h"
+#include "ctl/commands/store_hours.h"
 #include "ctl/import/store_list.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -37,6 +38,10 @@ static int print_store(const struct ctl *ctl, const char *method, const char *pa
 	int r = client_ask(ctl, TARGET_HQ, method, path, body, &answer);
 
 	answer_retitle(ctl, answer, "address", "store_address");
+	if (ctl->format != FORMAT_JSON && json_is_array(json_object_get(answer, "hours")))
+		(void)json_object_set_new(answer, "hours",
+					  store_hours_format(json_object_get(answer, "hours")));
+	answer_retitle(ctl, answer, "hours", "store_hours");
 	return answer_finish(ctl, r, answer);
 }
 
@@ -62,6 +67,8 @@ static void tidy_listed(const struct ctl *ctl, json_t *store)
 					       "counter_url",
 					       "phone",
 					       "address",
+					       "city",
+					       "hours",
 					       "allows_top_ups",
 					       "refused_for_value",
 					       "refused_for_pin",
@@ -167,6 +174,21 @@ static int read_cutoff(const struct args *args, json_t **ret)
 	return EXIT_OK;
 }
 
+/* Read --hours into *ret, if it is there. */
+static int read_hours(const struct args *args, json_t **ret)
+{
+	const char *text = args_value(args, "hours");
+
+	*ret = text != NULL ? store_hours_parse(text) : NULL;
+	if (text == NULL || *ret != NULL)
+		return EXIT_OK;
+	return say_usage(
+		args->name,
+		T("--hours must be a range such as 07:00-22:00, or seven from Monday to Sunday with "
+		  "commas between them. A day may be 'closed'",
+		  "--hours 须写成 07:00-22:00，或用逗号分隔周一至周日的七个时段。休息日写 closed"));
+}
+
 /* Add --name, --name-en and --phone to a request, and return it. */
 static json_t *with_contact(const struct args *args, json_t *body)
 {
@@ -182,7 +204,7 @@ static int store_set(struct ctl *ctl, const struct args *args)
 {
 	const char *top_ups = args_value(args, "top-ups");
 	char path[PATH_BYTES];
-	json_t *cutoff, *body;
+	json_t *cutoff, *hours, *body;
 	int r;
 
 	if (top_ups != NULL && strcmp(top_ups, "yes") != 0 && strcmp(top_ups, "no") != 0)
@@ -195,12 +217,19 @@ static int store_set(struct ctl *ctl, const struct args *args)
 		return r;
 	if (cutoff == NULL && top_ups == NULL && !args_has(args, "time-zone") &&
 	    !args_has(args, "entity") && !args_has(args, "name") && !args_has(args, "name-en") &&
-	    !args_has(args, "phone") && !args_has(args, "address"))
+	    !args_has(args, "phone") && !args_has(args, "address") && !args_has(args, "city") &&
+	    !args_has(args, "hours"))
 		return say_usage(
 			args->name,
-			T("say what to change: --name, --phone, --address, --cutoff, --time-zone or --top-ups",
-			  "请指定要修改的内容：--name、--phone、--address、--cutoff、--time-zone 或 --top-ups"));
-	body = json_pack("{s:s*, s:o*, s:o*, s:s*, s:s*, s:s}", "address",
+			T("say what to change: --name, --phone, --address, --city, --hours, --cutoff, --time-zone or --top-ups",
+			  "请指定要修改的内容：--name、--phone、--address、--city、--hours、--cutoff、--time-zone 或 --top-ups"));
+	r = read_hours(args, &hours);
+	if (r != EXIT_OK) {
+		json_decref(cutoff);
+		return r;
+	}
+	body = json_pack("{s:s*, s:o*, s:s*, s:o*, s:o*, s:s*, s:s*, s:s}", "city",
+			 args_value(args, "city"), "hours", hours, "address",
 			 args_value(args, "address"), "cutoff_min", cutoff, "allows_top_ups",
 			 top_ups != NULL ? json_boolean(strcmp(top_ups, "yes") == 0) : NULL,
 			 "entity", args_value(args, "entity"), "time_zone",
@@ -679,6 +708,10 @@ const struct command store_commands[] = {
 		       PHONE,
 		       { "address", "TEXT", false, "its address, for members",
 			 "门店地址，向会员显示" },
+		       { "city", "NAME", false, "its city, for members", "所在城市，向会员显示" },
+		       { "hours", "RANGES", false,
+			 "07:00-22:00, or seven days with commas; or 'none'",
+			 "营业时间，如 07:00-22:00；或用逗号分隔七天；none 表示清除" },
 		       { "top-ups", "yes|no", false, "whether it takes top-ups and sells packages",
 			 "是否允许充值和销售次卡" },
 		       { "entity", "NAME", false,

@@ -214,6 +214,8 @@ static const struct {
 	{ "brand.terms", "TERMS", "会员卡章程", 0, OTHER },
 	{ "brand.terms_en", "TERMS IN ENGLISH", "英文章程", 0, OTHER },
 	{ "store_address", "ADDRESS", "门店地址", 2, OTHER },
+	{ "city", "CITY", "城市", 2, OTHER },
+	{ "store_hours", "OPENING HOURS", "营业时间", 2, OTHER },
 	{ "phone", "PHONE", "电话", 0, OTHER },
 	{ "role", "ROLE", "角色", 0, OTHER },
 	{ "regions", "REGIONS", "可见区域", 0, OTHER },

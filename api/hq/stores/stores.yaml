@@ -153,7 +153,7 @@ paths:
     post:
       operationId: setStore
       tags: [Stores]
-      summary: Change a store's name or phone number, when its business day begins, or whether it takes top-ups
+      summary: Change a store's name, address or hours, when its business day begins, or whether it takes top-ups
       x-title: [修改门店设置, Edit a store]
       x-rights: [stores, approve]
       x-handler: call_set_store
@@ -171,6 +171,15 @@ paths:
                 name_en: {$ref: '#/components/schemas/StoreEnglishName'}
                 phone: {$ref: '#/components/schemas/StorePhone'}
                 address: {type: string, maxLength: 100, description: 'For members. Empty: none.'}
+                city: {type: string, maxLength: 30, description: 'For members, and for the link to a map. Empty: none.'}
+                hours:
+                  type: array
+                  maxItems: 14
+                  items: {type: integer, minimum: 0, maximum: 2879}
+                  description: >-
+                    14 numbers: the opening and the closing minute after local midnight, for each day from Monday to
+                    Sunday. An opening is below 1440, and its closing is at most 1440 minutes later. If they are equal,
+                    the store is closed on that day. Empty: unknown.
                 time_zone: {$ref: '#/components/schemas/StoreTimeZone'}
                 cutoff_min:
                   type: integer
@@ -301,6 +310,8 @@ components:
         allows_top_ups: {type: boolean}
         phone: {type: [string, 'null']}
         address: {type: [string, 'null']}
+        city: {type: [string, 'null']}
+        hours: {type: [array, 'null'], items: {type: integer}, description: As in `setStore`.}
         hosted_state:
           type: string
           enum: [starting, ready, stopped, failed]

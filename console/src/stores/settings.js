@@ -22,6 +22,7 @@ import {
   revokeEarlier,
 } from './store-forms.js'
 import { addStores } from './store-list.js'
+import { hoursInWords } from './opening-hours.js'
 
 export const maySetUp = () => may('stores') && may('propose')
 
@@ -75,7 +76,9 @@ export const StoreSettings = ({ store, chain }) => html`<section>
   <h3>${t('门店设置', 'Settings')}</h3>
   <dl class="facts">
     <dt>${t('地址', 'Address')}</dt>
-    <dd>${store.address ?? '—'}</dd>
+    <dd>${[store.city, store.address].filter(Boolean).join(' · ') || '—'}</dd>
+    <dt>${t('营业时间', 'Opening hours')}</dt>
+    <dd>${hoursInWords(store.hours)}</dd>
     <dt>${t('时区', 'Time zone')}</dt>
     <dd>${store.time_zone}</dd>
     <dt>${t('营业日开始时间', 'Business day begins at')}</dt>

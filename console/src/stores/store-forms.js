@@ -12,6 +12,7 @@ import { notify } from '../parts/notify.js'
 import { submitChange, whenPermitted } from '../parts/permits.js'
 import { notifyProposed } from '../parts/proposal.js'
 import { user } from '../session.js'
+import { changedHours, hoursFields } from './opening-hours.js'
 
 const CHOOSE = ['', () => t('请选择', 'Choose…')]
 const NEW_ENTITY = '\n' // no name has this character
@@ -48,6 +49,7 @@ function settingsOf(store) {
     name_en: en === zh ? '' : en,
     phone: store?.phone ?? '',
     address: store?.address ?? '',
+    city: store?.city ?? '',
     time_zone: store?.time_zone ?? user.value.time_zone,
     cutoff_min: String(store?.cutoff_min ?? 0),
     allows_top_ups: String(store?.allows_top_ups ?? true),
@@ -64,6 +66,15 @@ const ADDRESS = {
   maxLength: 100,
 }
 
+const CITY = {
+  name: 'city',
+  label: () => t('所在城市（选填）', 'City (optional)'),
+  hint: () =>
+    t('会员可按城市找门店，并在地图上查看地址。', 'Members search by it, and the map looks for the address there.'),
+  isVerbatim: true,
+  maxLength: 30,
+}
+
 function settingFields(store) {
   const present = settingsOf(store)
   const cutoffs = new Set([...Array.from({ length: 48 }, (_, i) => 30 * i), Number(present.cutoff_min)])
@@ -71,7 +82,7 @@ function settingFields(store) {
     { name: 'name', label: () => t('店名', 'Name'), isRequired: true, isVerbatim: true },
     { name: 'name_en', label: () => t('英文店名（选填）', 'Name in English (optional)'), isVerbatim: true },
     { name: 'phone', label: () => t('门店电话（选填）', 'Store phone (optional)'), hint: publicHint },
-    ...(store ? [ADDRESS] : []),
+    ...(store ? [CITY, ADDRESS] : []),
     {
       name: 'time_zone',
       label: () => t('时区', 'Time zone'),
@@ -333,9 +344,9 @@ export const STORE_ACTIONS = [
         '门店联网后立即生效。已有流水的营业日不变。',
         'The store follows as soon as it is online. Its past transactions keep their business days.',
       ),
-    fields: store => [...settingFields(store), topUpsField(store)],
+    fields: store => [...settingFields(store), ...hoursFields(store), topUpsField(store)],
     body(values, store) {
-      const changed = changedSettings(values, store)
+      const changed = { ...changedSettings(values, store), ...changedHours(values, store) }
       if (Object.keys(changed).length === 0) throw mistake('您没有修改任何内容。', 'You have not changed anything.')
       return { ...changed, reason: values.reason }
     },

@@ -31,7 +31,7 @@ struct page_route {
 	X("POST", "/forgot-pin/code", page_check_pin_sms, ACCESS_ACCOUNT) \
 	X("GET", "/block", page_show_block, ACCESS_ACCOUNT) \
 	X("POST", "/block", page_block_card, ACCESS_ACCOUNT) \
-	X("GET", "/stores", page_show_stores, ACCESS_NUMBER) \
+	X("GET", "/stores", page_show_stores, ACCESS_NONE) \
 	X("GET", "/terms", page_show_terms, ACCESS_NONE) \
 	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
 	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \

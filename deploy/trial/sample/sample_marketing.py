@@ -130,7 +130,7 @@ class Marketing:
         for store in company.STORES:
             city, number = tr(*company.REGIONS[store.region]), int(store.code)
             self.staff.run(APPROVER, "store", "set", store.code, "--address",
-                           tr(f"{number} Sample Road, {city}", f"{city}市示范路 {number} 号"),
+                           tr(f"{number} Sample Road", f"示范路 {number} 号"), "--city", city, "--hours", "07:00-22:00",
                            reason=("For the posters", "用于门店海报"))
 
     def _set_up(self):

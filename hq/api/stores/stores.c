@@ -104,6 +104,11 @@ static json_t *store_json(struct call *c, const PGresult *r, int row)
 		      api_int(r, row, STORES_QUEUED_REFUSED));
 	if (o != NULL &&
 	    (json_object_set_new(o, "address", api_text(r, row, STORES_ADDRESS)) < 0 ||
+	     json_object_set_new(o, "city", api_text(r, row, STORES_CITY)) < 0 ||
+	     json_object_set_new(o, "hours",
+				 pg_null(r, row, STORES_HOURS) ?
+					 json_null() :
+					 json_loads(pg_text(r, row, STORES_HOURS), 0, NULL)) < 0 ||
 	     store_health_put(s != NULL ? &s->health : &unheard, o) < 0 ||
 	     (!pg_null(r, row, STORES_MORE) &&
 	      json_object_update_new(o, json_loads(pg_text(r, row, STORES_MORE), 0, NULL)) < 0))) {

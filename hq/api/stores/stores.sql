@@ -5,7 +5,8 @@
 s.code, s.store, s.region, s.entity, s.state,
 i.incarnation, i.stored_seq, i.relayed_seq, i.booked_seq, i.down_seq, i.down_applied, i.rules_version, i.software,
 CASE WHEN i.last_seen <= now() THEN (extract(epoch FROM now() - i.last_seen) * 1000)::bigint END,
-s.time_zone, s.cutoff_min, s.allows_top_ups, s.phone, i.queued_count, i.queued_amount, i.queued_refused, s.address
+s.time_zone, s.cutoff_min, s.allows_top_ups, s.phone, i.queued_count, i.queued_amount, i.queued_refused, s.address,
+s.city, to_json(s.hours)
 
 -- fragment: STORE_NAME
 -- JSON with the name of the store `s`, if it has one.
@@ -42,7 +43,7 @@ ARRAY(SELECT DISTINCT entity FROM trib.store WHERE store > 0 ORDER BY 1)
 -- name: stores(store)
 -- columns: code, store, region, entity, state, incarnation, stored_seq, relayed_seq, booked_seq, down_seq,
 --   down_applied, rules_version, software, seen, time_zone, cutoff_min, allows_top_ups, phone, queued_count,
---   queued_amount, queued_refused, address, more, summary
+--   queued_amount, queued_refused, address, city, hours, more, summary
 -- One store. `seen` is the number of milliseconds since it was last seen. `more` is JSON with further fields.
 SELECT {STORE_COLUMNS}, {STORE_NAME}, NULL
 FROM trib.store s

@@ -1016,7 +1016,9 @@ class Actions(RolesCase):
 
     def edit_store(self):
         self.register_store()
-        store = self.change_store("Edit", name="人民广场店", name_en="People’s Square", phone="021-6321 0000")
+        store = self.change_store("Edit", name="人民广场店", name_en="People’s Square", phone="021-6321 0000",
+                                  city="上海", hours="7:00-02:00")
+        self.assertEqual((store["city"], store["hours"]), ("上海", [420, 1560] * 7))
         self.assertEqual((store["name"], store["phone"]), ({"zh": "人民广场店", "en": "People’s Square"}, "021-6321 0000"))
 
     def move_store(self):

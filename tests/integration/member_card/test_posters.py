@@ -240,15 +240,17 @@ class Posters(PaymentCase, MemberCodes):
 
         self.assertEqual((error["code"], error["param"]), ("bad_value", "home_store"))
 
-    def test_a_member_finds_a_store_s_address_and_phone_number(self):
-        self.chain.tribctl("store", "set", B, "--address", "2 <Lake> Road", "--phone", "0571-5550 0102", *WHY)
-        visitor = self.prove_number(self.new_phone())
+    def test_anybody_finds_a_store_s_address_hours_map_and_phone_number(self):
+        self.chain.tribctl("store", "set", B, "--address", "2 <Lake> Road", "--phone", "0571-5550 0102",
+                           "--city", "Hangzhou", "--hours", "07:00-22:00", *WHY)
+        visitor = Visitor(self.public)
 
-        everything, found = visitor.get("/stores"), visitor.get("/stores?search=lake")
+        everything, found = visitor.get(visitor.get("/").link("Stores")), visitor.get("/stores?search=hangz")
 
-        self.assertIn(f"{A} {B} 2 <Lake> Road 0571-5550 0102", everything.text)
+        self.assertIn(f"{B} Hangzhou · 2 <Lake> Road 07:00–22:00 0571-5550 0102 {A}", everything.text)
         self.assertNotIn("ONLINE", everything.text)
         self.assertIn('href="tel:057155500102"', found.html)
+        self.assertIn("uri.amap.com/search?callnative=1&amp;keyword=2%20%3CLake%3E%20Road&amp;city=Hangzhou", found.html)
         self.assertNotIn(A, found.text)
 
     # The brand

@@ -58,6 +58,9 @@ static void show_number(struct page_request *r)
 	html_field(r, "phone", tr(r, "手机号", "Mobile number"), typed,
 		   "type=tel required maxlength=20 autocomplete=tel-national");
 	html_end_form(r, tr(r, "获取验证码", "Send me a code"));
+	html(r, "</section><section>");
+	html_link_row(r, "/stores", ICON_LOCATION,
+		      tr(r, "门店与营业时间", "Stores and opening hours"), NULL);
 	html(r, "</section>");
 	page_reply(r, tr(r, "会员登录", "Sign in"));
 }

@@ -2,16 +2,50 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "common/core/ledger/entry.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/common/offers.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/sign_in/stores.sql.h"
 
 #define PAGE_STORES 20
+#define DAY_MIN 1440
+#define DIGITS "0123456789"
 #define CHOICES_MAX 200 /* as in the statement `choices` */
 #define SEARCH_MAX_BYTES 99
 #define NO_SUCH_STORE "-" /* stands for a text that is no store's code */
+
+struct store_hours stores_hours_today(const struct page_request *r, const char *hours)
+{
+	time_t now_s = crm_wall_ms() / 1000;
+	struct store_hours h = { "" };
+	unsigned days[7][2], opening, closing;
+	struct tm now;
+	int day;
+
+	for (size_t i = 0; i < 2 * 7; i++) {
+		hours += strcspn(hours, DIGITS);
+		if (hours[0] == '\0')
+			return h;
+		days[i / 2][i % 2] = (unsigned)atoi(hours);
+		hours += strspn(hours, DIGITS);
+	}
+	localtime_r(&now_s, &now);
+	day = (now.tm_wday + 5) % 7; /* yesterday; Monday is 0 */
+	if ((int)days[day][1] <= DAY_MIN + 60 * now.tm_hour + now.tm_min)
+		day = (day + 1) % 7;
+	opening = days[day][0];
+	closing = days[day][1] > DAY_MIN ? days[day][1] - DAY_MIN : days[day][1];
+	if (opening == days[day][1])
+		snprintf(h.text, sizeof(h.text), "%s", tr(r, "今日休息", "Closed today"));
+	else
+		snprintf(h.text, sizeof(h.text), "%02u:%02u–%s%02u:%02u", opening / 60 % 24,
+			 opening % 60, days[day][1] > DAY_MIN ? tr(r, "次日", "") : "",
+			 closing / 60 % 25, closing % 60);
+	return h;
+}
 
 /* ---- the list ---- */
 
@@ -34,7 +68,7 @@ static void add_phone(struct page_request *r, const char *phone)
 	char dialled[40] = "";
 
 	for (size_t i = 0, n = 0; phone[i] != '\0' && n + 1 < sizeof(dialled); i++) {
-		if (strchr("+0123456789", phone[i]) != NULL)
+		if (strchr("+" DIGITS, phone[i]) != NULL)
 			dialled[n++] = phone[i];
 	}
 	html(r, "<a class=disc href=\"tel:%s\" aria-label=\"%s %s\">", dialled,
@@ -43,11 +77,31 @@ static void add_phone(struct page_request *r, const char *phone)
 	html(r, "</a>");
 }
 
+/* Amap's URI API needs no key, and opens its app if the phone has that. */
+static void add_map(struct page_request *r, const char *city, const char *address)
+{
+	html(r, "<a class=disc href=\"https://uri.amap.com/search?callnative=1");
+	html_argument(r, "keyword", address);
+	if (city[0] != '\0')
+		html_argument(r, "city", city);
+	html(r, "\" aria-label=\"%s\">", tr(r, "地图", "Map"));
+	html_icon(r, ICON_LOCATION);
+	html(r, "</a>");
+}
+
 static void add_store(struct page_request *r, const PGresult *rows, int row)
 {
-	html(r, "<div class=row><div class=grow><b>%s</b><small>%s</small><small>%s</small></div>",
-	     pg_text(rows, row, r->is_english ? LIST_STORES_NAME_EN : LIST_STORES_NAME_ZH),
-	     pg_text(rows, row, LIST_STORES_ADDRESS), pg_text(rows, row, LIST_STORES_PHONE));
+	const char *city = pg_text(rows, row, LIST_STORES_CITY),
+		   *address = pg_text(rows, row, LIST_STORES_ADDRESS);
+
+	html(r, "<div class=row><div class=grow><b>%s</b><small>%s%s%s</small>",
+	     pg_text(rows, row, r->is_english ? LIST_STORES_NAME_EN : LIST_STORES_NAME_ZH), city,
+	     city[0] != '\0' && address[0] != '\0' ? " · " : "", address);
+	html(r, "<small>%s</small><small>%s</small></div>",
+	     stores_hours_today(r, pg_text(rows, row, LIST_STORES_HOURS)).text,
+	     pg_text(rows, row, LIST_STORES_PHONE));
+	if (address[0] != '\0')
+		add_map(r, city, address);
 	if (!pg_null(rows, row, LIST_STORES_PHONE))
 		add_phone(r, pg_text(rows, row, LIST_STORES_PHONE));
 	html(r, "</div>");
@@ -57,11 +111,12 @@ static void on_stores(struct page_request *r, const PGresult *rows)
 {
 	bool has_more = PQntuples(rows) > PAGE_STORES;
 	char next[16];
+	int n = 0;
 
 	if (has_more || http_has_query(r->req, "search")) {
 		html(r, "<section><form action=/stores>");
-		html_field(r, "search", tr(r, "店名或地址", "Name or address"), search_of(r),
-			   "type=search maxlength=30");
+		html_field(r, "search", tr(r, "店名、城市或地址", "Name, city or address"),
+			   search_of(r), "type=search maxlength=30");
 		html_end_form(r, tr(r, "查找", "Search"));
 		html(r, "</section>");
 	}
@@ -69,16 +124,17 @@ static void on_stores(struct page_request *r, const PGresult *rows)
 		html_empty(r, ICON_LOCATION, tr(r, "没有找到门店。", "No store was found."));
 	} else {
 		html(r, "<section class=list>");
-		for (int i = 0; i < PQntuples(rows) && i < PAGE_STORES; i++)
-			add_store(r, rows, i);
+		for (; n < PQntuples(rows) && n < PAGE_STORES && offers_has_room(r); n++)
+			add_store(r, rows, n);
 		html(r, "</section>");
 	}
-	snprintf(next, sizeof(next), "%d", atoi(skip_of(r)) + PAGE_STORES);
-	if (has_more)
+	snprintf(next, sizeof(next), "%d", atoi(skip_of(r)) + n);
+	if (n < PQntuples(rows))
 		html(r,
 		     "<form action=/stores><input type=hidden name=search value=\"%s\">"
 		     "<button class=minor name=skip value=%s>%s</button></form>",
 		     search_of(r), next, tr(r, "更多门店", "More stores"));
+	html_back(r);
 	page_reply(r, tr(r, "门店", "Stores"));
 }
 

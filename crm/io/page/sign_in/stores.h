@@ -4,6 +4,14 @@
 
 #include "crm/io/page/common/request.h"
 
+struct store_hours {
+	char text[24];
+};
+
+/* Today's hours, such as "07:00–22:00" or "Closed today"; "" if `hours` is "". `hours` is that column of
+ * book.premises(), as PostgreSQL or JSON writes it. Yesterday's hours count until their closing. */
+struct store_hours stores_hours_today(const struct page_request *r, const char *hours);
+
 /* If the request is for a poster's address, keep its store in a cookie, which outlasts the sign-in. */
 void stores_remember_poster(struct page_request *r);
 

@@ -1,11 +1,13 @@
 -- name: list_stores(account, search, skip, limit)
--- columns: name_zh, name_en, address, phone
--- The open stores whose name or address has a text, beginning with those that the member knows. @account may be null.
-SELECT s.names->>'zh', s.names->>'en', s.address, s.phone
+-- columns: name_zh, name_en, address, phone, city, hours
+-- The open stores whose name, city or address has a text, beginning with those that the member knows, and then by
+-- their cities. @account may be null.
+SELECT s.names->>'zh', s.names->>'en', s.address, s.phone, s.city, s.hours
 FROM book.premises(NULL) s
 LEFT JOIN crm.member m ON m.account = @account
-WHERE s.is_open AND strpos(lower(concat_ws(' ', s.names->>'zh', s.names->>'en', s.address)), lower(@search)) > 0
-ORDER BY (s.code = m.last_store) IS NOT TRUE, (s.code = m.home_store) IS NOT TRUE, s.code
+WHERE s.is_open
+	AND strpos(lower(concat_ws(' ', s.names->>'zh', s.names->>'en', s.city, s.address)), lower(@search)) > 0
+ORDER BY (s.code = m.last_store) IS NOT TRUE, (s.code = m.home_store) IS NOT TRUE, s.city, s.code
 OFFSET @skip::int4
 LIMIT @limit::int4
 
