@@ -22,7 +22,7 @@
 #include "common/io/http/http_server.h"
 #include "common/io/http/kept_sockets.h"
 
-#define REPLY_HEADERS_BYTES 2048
+#define REPLY_HEADERS_BYTES 5120 /* the largest cookie that browsers keep, and 1 KiB */
 #define PEER_BYTES 64
 #define STATUS_MIN 200
 #define STATUS_END 600
