@@ -195,7 +195,8 @@ LANGUAGE sql IMMUTABLE AS $$
 		AND (p.period = 'day' OR $1 NOT IN ('undone', 'top_up_cancel', 'price_change')
 			AND $3 < trib.months_end($1, p.store, $4))
 		AND (p.store >= 0 AND p.period = 'day' OR $1 NOT IN (
-			'top_up_time', 'reward', 'manual_off', 'queued_unpaid', 'day_price', 'local_article'
+			'top_up_time', 'reward', 'manual_off', 'queued_unpaid', 'day_price', 'day_price_set',
+			'local_article'
 		))
 $$;
 

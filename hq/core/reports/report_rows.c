@@ -241,6 +241,19 @@ static void add_local_articles(struct adding *a)
 	}
 }
 
+/* A line without a price may end a day price. */
+static void add_day_prices(struct adding *a)
+{
+	static const char topic[] = "day_price_set";
+
+	for (size_t i = 0; i < a->e->stock->n_lines; i++) {
+		const Trib__V1__StockLine *l = a->e->stock->lines[i];
+
+		if (l->name == NULL)
+			stock_row(a, topic, "", l->sku)->numbers[1] = l->price;
+	}
+}
+
 static void add_stock(struct adding *a)
 {
 	struct stock_movement m;
@@ -248,6 +261,7 @@ static void add_stock(struct adding *a)
 
 	if (stock_is_of_prices(a->e)) {
 		add_local_articles(a);
+		add_day_prices(a);
 		return;
 	}
 	while (stock_next_movement(a->e, a->x->related[REPORT_RECEIPT], &position, &m)) {

@@ -27,6 +27,7 @@
  *   staff_paid     employee  0, what was paid for those uses, 0, 0, what the balance paid for those packages
  *   price_change   see below incarnation, seq, line or 0 for a package or plan, catalog amount, amount
  *   day_price      see below 0, catalog amount, amount, 0, quantity; never taken back
+ *   day_price_set  see below incarnation * 2^32 + seq, and the price, or 0 if it ends
  *   local_article  see below incarnation * 2^32 + seq, and its price, or 0 if it ends
  *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
  *   shift_cash     opening   the cash of sales, of top-ups and of refunds (CT9)
@@ -42,6 +43,7 @@
  *
  * The item of `day_price` is the price in 9 digits, and the length of the SKU in 2. The SKU follows, and then who
  * set the price. That of `local_article` is an entry's 24 digits, the barcode, a space and the name.
+ * That of `day_price_set` is these digits and the SKU.
  *
  * The items of `stock` and `stock_note` begin with the incarnation in 4 digits and the seq in 20. The SKU
  * follows, or a letter and a text: o for the operator, a for the approver, r for the reason.
