@@ -101,6 +101,8 @@ DESCRIPTIONS = {LATTE: ("Double espresso with fresh milk", "双份浓缩，配�
 HOUSE_COFFEE = "100240"  # a monthly membership includes it
 COOKIES_LABEL = "261000103360003508"  # 350 g of the loose cookies, whose number in the scale is 10001
 PRIZE, PRIZE_POINTS = "100722", 600
+GIFTS = {"100438": 150, "100402": 200, "100201": 300}  # further articles for points
+LEAD_HOURS = {"100512": 24}
 SILVER, GOLD = "tier-4k7q", "tier-m2xd"
 COUPON = "promotion-h3vn"
 COUNTED_COUPON, COUPON_CODE = "promotion-w8ce", "HELLO5"
@@ -143,14 +145,17 @@ def catalog_file():
     """The text of the catalog. Only the station sells mugs, and cakes to order have no price."""
     def row(sku, name, category, price, code="", points="", stores="", unit="", option_for="", group=None):
         is_stocked = category == RETAIL
+        is_online = bool(price) and not unit and category != OPTIONS and sku != HOUSE_COFFEE
         yuan, cost = (f"{price * percent / 1e4:.2f}" if price else "" for percent in (100, COST_PERCENT[category]))
         return ",".join((sku, name[1], name[0], category, *reversed(CATEGORIES[category]), yuan, code,
                          "yes" * is_stocked, str(points), cost, stores, str(MIN_STOCK) * is_stocked, unit, option_for,
-                         tr(*group) if group else "", OWN_OPTIONS.get(sku, "")))
+                         tr(*group) if group else "", OWN_OPTIONS.get(sku, ""), "yes" * is_online,
+                         str(LEAD_HOURS.get(sku, ""))))
 
-    rows = [row(a.sku, a.name, a.category, a.price, barcode(n)) for n, a in enumerate(CATALOGUE, 1)]
+    rows = [row(a.sku, a.name, a.category, a.price, barcode(n), GIFTS.get(a.sku, ""))
+            for n, a in enumerate(CATALOGUE, 1)]
     return "\n".join(("sku,name,name_en,category,category_name,category_name_en,price_yuan,barcodes,stocked,points,"
-                      "cost_yuan,stores,min_stock,unit,option_for,option_group,options", *rows,
+                      "cost_yuan,stores,min_stock,unit,option_for,option_group,options,online,lead_hours", *rows,
                       row(PRIZE, ("Canvas bag", "帆布袋"), RETAIL, 2900, barcode(len(rows) + 1), PRIZE_POINTS),
                       row(HOUSE_COFFEE, ("House coffee", "每日咖啡"), COFFEE, 300),
                       row("100590", ("Cake to order", "定制蛋糕"), CAKE, None),

@@ -132,6 +132,7 @@ class Marketing:
             self.staff.run(APPROVER, "store", "set", store.code, "--address",
                            tr(f"{number} Sample Road", f"示范路 {number} 号"), "--city", city, "--hours", "07:00-22:00",
                            reason=("For the posters", "用于门店海报"))
+        self.staff.start_ordering()
 
     def _set_up(self):
         """Start trib-crm and add the templates, unless that was done."""

@@ -92,6 +92,17 @@ class Staff:
             if status != 200:
                 raise ChainError(f"picture: {answer}")
 
+    def start_ordering(self):
+        """The stores need their hours first. HQ learns of the online articles a moment after the rules."""
+        wait_for(lambda: self.chain.sql("SELECT 1 FROM trib.article WHERE is_online LIMIT 1"),
+                 "HQ lacks the online articles", "总部尚未读取线上点单的商品")
+        for store in STORES:
+            status, _, answer = call(f"{self.chain.hq()['url']}/v1/stores/{store.code}/ordering", "POST",
+                                     self.tokens[APPROVER],
+                                     {"is_on": True, "reason": tr("Ordering ahead", "开通线上点单")}, timeout=60)
+            if status != 200:
+                raise ChainError(f"ordering: {answer}")
+
     def import_cards(self):
         """Import the old system's cards, and the packages of some. Its exports stay in the chain's folder."""
         path = os.path.join(self.chain.dir, "old-system.csv")
