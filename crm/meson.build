@@ -83,6 +83,11 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/common/html.c',
   'io/page/common/offers.c',
   'io/page/common/request.c',
+  'io/page/ordering/cart.c',
+  'io/page/ordering/menu.c',
+  'io/page/ordering/menu_page.c',
+  'io/page/ordering/menu_stores.c',
+  'io/page/ordering/pictures.c',
   'io/page/page.c',
   'io/page/payments/cancellation.c',
   'io/page/payments/purchase.c',
@@ -156,6 +161,7 @@ crm_sql = sql_header.process(
   'io/page/benefits/benefits.sql',
   'io/page/card/history.sql',
   'io/page/card/home.sql',
+  'io/page/ordering/menu_stores.sql',
   'io/page/payments/refund.sql',
   'io/page/payments/renewal.sql',
   'io/page/payments/top_up.sql',
@@ -183,12 +189,16 @@ crm_routes = custom_target('crm_routes', output: ['routes.c', 'handlers.h'], dep
 
 # Each stylesheet as the bytes of an array, without indentation, comments and line breaks.
 crm_style = []
-foreach name, folder : {'page.css': 'common', 'reception.css': 'reception'}
+foreach name, folder : {'page.css': 'common', 'reception.css': 'reception', 'ordering.css': 'ordering'}
   crm_style += custom_target(name, input: 'io/page' / folder / name, output: name + '.h',
     capture: true,
     command: ['sh', '-c', 'sed -E "$2" "$1" | paste -sd " " | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
               's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
 endforeach
+
+# The script keeps its line breaks, which end its statements.
+crm_style += custom_target('ordering.js', input: 'io/page/ordering/ordering.js', output: 'ordering.js.h', capture: true,
+  command: ['sh', '-c', 'od -An -v -tu1 "$1" | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@'])
 
 crm_dependencies = [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')]
 trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,

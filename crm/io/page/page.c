@@ -11,6 +11,7 @@
 #include "crm/io/page/common/admission.h"
 #include "crm/io/page/common/frame.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/ordering/pictures.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/sign_in/stores.h"
 #include "crm/io/page/profile/wechat.h"
@@ -130,6 +131,7 @@ static void on_session(struct page_request *r, const PGresult *rows)
 	if (PQntuples(rows) > 0) {
 		r->access = ACCESS_NUMBER;
 		r->has_renewals = pg_bool(rows, 0, 2);
+		r->has_ordering = pg_bool(rows, 0, 6);
 	}
 	if (PQntuples(rows) > 0 && read_account(r, rows)) {
 		r->access = ACCESS_ACCOUNT;
@@ -147,7 +149,7 @@ static void use_session(struct page_request *r)
 {
 	static const char sql[] =
 		"SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
-		" is_by_wechat, has_link, account_mac FROM crm.use_session($1, $2, $3)";
+		" is_by_wechat, has_link, account_mac, book.has_ordering() FROM crm.use_session($1, $2, $3)";
 	struct page_hash hash = page_session_hash(r);
 	const char *const values[] = { hash.text, is_post(r) ? "t" : "f", r->now };
 
@@ -194,8 +196,17 @@ bool page_serve(struct crmd *d, struct http_request *req)
 	if (!is_on(d->config))
 		return false;
 	if (strcmp(http_path(req), "/style.css") == 0 ||
+	    strcmp(http_path(req), "/ordering.css") == 0 ||
 	    strcmp(http_path(req), "/reception.css") == 0) {
 		frame_send_style(req);
+		return true;
+	}
+	if (strcmp(http_path(req), "/ordering.js") == 0) {
+		frame_send_ordering_script(req);
+		return true;
+	}
+	if (strcmp(http_path(req), "/picture") == 0) {
+		pictures_serve(d, req);
 		return true;
 	}
 	if (strcmp(http_path(req), "/logo") == 0) {

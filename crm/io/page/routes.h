@@ -40,6 +40,10 @@ struct page_route {
 	X("GET", "/tiers", page_show_tiers, ACCESS_ACCOUNT) \
 	X("GET", "/coupons", page_show_coupons, ACCESS_ACCOUNT) \
 	X("GET", "/history", page_show_history, ACCESS_ACCOUNT) \
+	X("GET", "/menu", page_show_menu, ACCESS_NONE) \
+	X("GET", "/menu/stores", page_show_menu_stores, ACCESS_NONE) \
+	X("GET", "/article", page_show_article, ACCESS_NONE) \
+	X("POST", "/cart", page_change_cart, ACCESS_NONE) \
 	X("GET", "/appointments", page_show_appointments, ACCESS_ACCOUNT) \
 	X("POST", "/appointments/cancel", page_cancel_appointment, ACCESS_ACCOUNT) \
 	X("GET", "/book", page_show_offer, ACCESS_ACCOUNT) \

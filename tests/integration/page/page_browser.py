@@ -16,8 +16,10 @@ AGENT = {"userAgent": "Mozilla/5.0 (Linux; Android 14) Chrome/130.0 Mobile Safar
 AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.map(v =>
   `${v.id}: ${v.nodes[0].html.slice(0, 200)} ${v.nodes[0].failureSummary}`)))"""
-# The page, its stylesheet and its pictures. The logo may be loaded twice, as the icon too.
-BYTES = """const sizes = new Map(performance.getEntries().filter(e => e.decodedBodySize)
+# The page, its stylesheet and its logo, which may be loaded twice, as the icon too. The articles' pictures and the
+# script of online orders have limits of their own, and what that script fetches is another page.
+BYTES = """const isApart = e => e.initiatorType === 'fetch' || /^.(picture|ordering.js)$/.test(new URL(e.name).pathname)
+const sizes = new Map(performance.getEntries().filter(e => e.decodedBodySize && !isApart(e))
   .map(e => [e.name, e.decodedBodySize]))
 return [...sizes.values()].reduce((sum, size) => sum + size)"""
 FILL = """const [form, name, value] = arguments, fields = [...form.elements].filter(e => e.name === name)

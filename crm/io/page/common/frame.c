@@ -17,6 +17,23 @@ static const char reception_style[] = {
 	0
 };
 
+/* What only the pages of online orders need. */
+static const char ordering_style[] = {
+#include "ordering.css.h"
+	0
+};
+static const unsigned char ordering_script[] = {
+#include "ordering.js.h"
+};
+
+void frame_send_ordering_script(struct http_request *req)
+{
+	http_reply_header(req, "Content-Type", "text/javascript; charset=utf-8");
+	http_reply_header(req, "X-Content-Type-Options", "nosniff");
+	http_reply_header(req, "Cache-Control", "max-age=3600");
+	http_reply(req, 200, (const char *)ordering_script, sizeof(ordering_script));
+}
+
 void frame_send_style(struct http_request *req)
 {
 	struct sqltext css = { 0 };
@@ -24,6 +41,8 @@ void frame_send_style(struct http_request *req)
 	sqltext_add(&css, style);
 	if (strcmp(http_path(req), "/reception.css") == 0)
 		sqltext_add(&css, reception_style);
+	if (strcmp(http_path(req), "/ordering.css") == 0)
+		sqltext_add(&css, ordering_style);
 	sqltext_add(&css, brand_style().text);
 	http_reply_header(req, "Content-Type", "text/css");
 	http_reply_header(req, "Cache-Control", "max-age=3600");
@@ -112,21 +131,40 @@ static void add_notice(struct page_request *r)
 
 static void add_tab(struct page_request *r, const char *path, enum html_icon icon, const char *text)
 {
-	html(r, "<a href=\"%s\"%s>", path,
-	     strcmp(path, http_path(r->req)) == 0 ? " aria-current=page" : "");
+	const char *shown = http_path(r->req);
+
+	if (r->frame.is_ordering)
+		shown = strncmp(shown, "/order", strlen("/order")) == 0 ? "/orders" : "/menu";
+	html(r, "<a href=\"%s\"%s>", path, strcmp(path, shown) == 0 ? " aria-current=page" : "");
 	html_icon(r, icon);
 	html(r, "%s</a>", text);
 }
 
+/* The card links to the two pages whose tabs give way. */
 static void add_tabs(struct page_request *r)
 {
+	bool has_ordering = r->has_ordering || r->frame.is_ordering;
+
 	html(r, "<nav class=bar aria-label=\"%s\">", tr(r, "主菜单", "Main menu"));
 	add_tab(r, "/", ICON_CARD, tr(r, "会员卡", "Card"));
-	add_tab(r, "/benefits", ICON_CROWN, tr(r, "权益", "Benefits"));
+	if (has_ordering)
+		add_tab(r, "/menu", ICON_CUP, tr(r, "点单", "Order"));
+	else
+		add_tab(r, "/benefits", ICON_CROWN, tr(r, "权益", "Benefits"));
 	add_tab(r, "/coupons", ICON_COUPON, tr(r, "卡券", "Coupons"));
-	add_tab(r, "/history", ICON_RECEIPT, tr(r, "明细", "History"));
+	if (has_ordering)
+		add_tab(r, "/orders", ICON_RECEIPT, tr(r, "订单", "Orders"));
+	else
+		add_tab(r, "/history", ICON_RECEIPT, tr(r, "明细", "History"));
 	add_tab(r, "/me", ICON_USER, tr(r, "我的", "Me"));
 	html(r, "</nav>");
+}
+
+static const char *style_of(const struct page_request *r)
+{
+	if (r->frame.is_ordering)
+		return "ordering";
+	return strcmp(frame_first_path(r), "/") == 0 ? "style" : "reception";
 }
 
 void frame_add(struct page_request *r, const char *title)
@@ -138,22 +176,30 @@ void frame_add(struct page_request *r, const char *title)
 	     "<!doctype html><html lang=%s><meta charset=utf-8>"
 	     "<meta name=viewport content=\"width=device-width,initial-scale=1,viewport-fit=cover\">"
 	     "<title>%s · %s</title><link rel=stylesheet href=\"/%s.css?v=%s\">",
-	     tr(r, "zh-CN", "en"), title, r->d->chain_name,
-	     strcmp(frame_first_path(r), "/") == 0 ? "style" : "reception", brand_version().text);
+	     tr(r, "zh-CN", "en"), title, r->d->chain_name, style_of(r), brand_version().text);
 	/* Other pages may have long lists, and no room for the logo in their 50 KB. */
 	if (r->frame.has_brand && brand_value("logo")[0] != '\0')
 		html(r, "<link rel=\"icon apple-touch-icon\" href=\"/logo?v=%s\">",
 		     brand_version().text);
 	else
 		html(r, "<link rel=icon href=data:,>");
-	html(r, "<body%s>", r->frame.is_tinted ? " class=tinted" : "");
-	add_header(r, title);
+	if (r->frame.is_ordering) {
+		r->has_script = true;
+		html(r, "<script type=module src=/ordering.js></script>");
+	}
+	if (r->frame.add_header != NULL) {
+		html(r, "<body class=shop>");
+		r->frame.add_header(r);
+	} else {
+		html(r, "<body%s>", r->frame.is_tinted ? " class=tinted" : "");
+		add_header(r, title);
+	}
 	html(r, "<main>");
 	add_notice(r);
 	sqltext_add(&r->html, content.data != NULL ? content.data : "");
 	html(r, "</main>");
 	add_footer(r);
-	if (r->access == ACCESS_ACCOUNT && !r->frame.has_button_bar)
+	if ((r->access == ACCESS_ACCOUNT || r->frame.is_ordering) && !r->frame.has_button_bar)
 		add_tabs(r);
 	sqltext_finish(&content);
 }

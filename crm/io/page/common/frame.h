@@ -12,4 +12,7 @@ const char *frame_first_path(const struct page_request *r);
 
 void frame_send_style(struct http_request *req);
 
+/* Answer with ordering.js. */
+void frame_send_ordering_script(struct http_request *req);
+
 #endif

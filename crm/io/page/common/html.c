@@ -12,6 +12,7 @@
 
 /* SVG paths on a grid of 24 by 24. */
 static const char *const icon_paths[] = {
+	[ICON_BACK] = "M14 6l-6 6 6 6",
 	[ICON_BAG] = "M5 8h14l1 13H4zM9 11V6a3 3 0 0 1 6 0v5",
 	[ICON_BELL] = "M4 17h16l-2-3V9A6 6 0 0 0 6 9v5zM10 21h4",
 	[ICON_BOLT] = "M13 3 5 14h6l-1 7 9-11h-6z",
@@ -21,8 +22,10 @@ static const char *const icon_paths[] = {
 		"M5 5h14a2 2 0 0 1 2 2v10a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2V7a2 2 0 0 1 2-2zM3 10h18M7 15h4",
 	[ICON_CHAT] = "M4 5h16v11H11l-5 4v-4H4z",
 	[ICON_CHECK] = "M6 12l4 4 8-8",
+	[ICON_CLOCK] = "M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0M12 7v5l3 2",
 	[ICON_COUPON] = "M3 6h18v4a2 2 0 0 0 0 4v4H3v-4a2 2 0 0 0 0-4zM10 10h4M10 14h4",
 	[ICON_CROWN] = "M3 8l5 4 4-7 4 7 5-4-2 11H5z",
+	[ICON_CUP] = "M5 8h14l-2 13H7zM4 8h16M12 8l1-5h4",
 	[ICON_LABEL] = "M3 3h9l9 9-9 9-9-9zM8 8h.1",
 	[ICON_LOCK] = "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4M12 15v2",
 	[ICON_USER] = "M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M4 21c0-8 16-8 16 0z",
@@ -64,13 +67,19 @@ void html(struct page_request *r, const char *format, ...)
 	va_end(args);
 }
 
-void html_argument(struct page_request *r, const char *name, const char *value)
+void html_query_value(struct page_request *r, const char *value)
 {
 	char *escaped = curl_easy_escape(NULL, value, 0);
 
 	if (escaped != NULL)
-		html(r, "&amp;%s=%s", name, escaped);
+		html(r, "%s", escaped);
 	curl_free(escaped);
+}
+
+void html_argument(struct page_request *r, const char *name, const char *value)
+{
+	html(r, "&amp;%s=", name);
+	html_query_value(r, value);
 }
 
 void html_icon(struct page_request *r, enum html_icon icon)
@@ -131,10 +140,16 @@ void html_hero(struct page_request *r)
 		"Show your code to pay, and see your balance"));
 }
 
+void html_csrf(struct page_request *r)
+{
+	html(r, "<input type=hidden name=csrf value=\"%s\">",
+	     contact_key_hash("csrf", r->cookie).hex);
+}
+
 void html_begin_form(struct page_request *r, const char *path)
 {
-	html(r, "<form method=post action=\"%s\"><input type=hidden name=csrf value=\"%s\">", path,
-	     contact_key_hash("csrf", r->cookie).hex);
+	html(r, "<form method=post action=\"%s\">", path);
+	html_csrf(r);
 }
 
 void html_end_form(struct page_request *r, const char *button)

@@ -5,6 +5,7 @@
 #include "crm/io/page/common/request.h"
 
 enum html_icon {
+	ICON_BACK,
 	ICON_BAG,
 	ICON_BELL,
 	ICON_BOLT,
@@ -13,8 +14,10 @@ enum html_icon {
 	ICON_CARD,
 	ICON_CHAT,
 	ICON_CHECK,
+	ICON_CLOCK,
 	ICON_COUPON,
 	ICON_CROWN,
+	ICON_CUP,
 	ICON_LABEL,
 	ICON_LOCK,
 	ICON_USER,
@@ -33,6 +36,9 @@ void html(struct page_request *r, const char *format, ...) __attribute__((format
 
 /* A further argument in a link's query. */
 void html_argument(struct page_request *r, const char *name, const char *value);
+
+/* The value of an argument whose name is written already. */
+void html_query_value(struct page_request *r, const char *value);
 
 void html_icon(struct page_request *r, enum html_icon icon);
 
@@ -57,6 +63,9 @@ void html_figure(struct page_request *r, const char *text);
 
 /* The headline of sign-in and registration. The page gets the chain's colour, logo and name. */
 void html_hero(struct page_request *r);
+
+/* The hidden field that each posted form needs. */
+void html_csrf(struct page_request *r);
 
 /* Begin a form that is posted to this path, with its CSRF token. */
 void html_begin_form(struct page_request *r, const char *path);

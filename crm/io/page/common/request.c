@@ -210,7 +210,8 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	http_reply_header(r->req, "X-Content-Type-Options", "nosniff");
 	http_reply_header(r->req, "Referrer-Policy", "same-origin");
 	http_reply_header(r->req, "Content-Security-Policy",
-			  r->has_script ? POLICY "; script-src 'self'" : POLICY);
+			  r->has_script ? POLICY "; script-src 'self'; connect-src 'self'" :
+					  POLICY);
 	if (page_is_encrypted(r->d))
 		http_reply_header(r->req, "Strict-Transport-Security", "max-age=31536000");
 	http_reply(r->req, status, body, strlen(body));
@@ -220,6 +221,9 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	json_decref(r->offer_reader);
 	json_decref(r->member_code);
 	json_decref(r->promises);
+	json_decref(r->menu_facts);
+	free(r->menu);
+	free(r->cart);
 	sodium_memzero(r, sizeof(*r));
 	free(r);
 }

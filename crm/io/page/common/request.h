@@ -28,16 +28,18 @@ enum page_access {
 	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
+struct page_request;
+
 /* What a handler may choose of its page's frame. */
 struct page_frame {
 	bool is_tinted; /* the top has the chain's colour */
 	bool has_brand; /* the heading is the chain's logo and name, instead of the title */
 	bool is_refusal; /* the error is all that the page has to say */
 	bool has_button_bar; /* instead of the tabs */
+	bool is_ordering; /* it gets the style and the script of online orders, and guests get the tabs */
+	void (*add_header)(struct page_request *r); /* or NULL: writes the header of a white page */
 	const char *link, *link_text; /* borrowed: the header's link; NULL for the other language */
 };
-
-struct page_request;
 
 typedef void page_handler(struct page_request *r);
 /* The result or answer is borrowed for the call. */
@@ -58,6 +60,7 @@ struct page_request {
 	bool has_entered_code; /* the cookie was made for a session, which may have ended */
 	enum page_access access;
 	bool has_renewals; /* with ACCESS_NUMBER: some member of the chain has subscribed */
+	bool has_ordering; /* with a session: some store takes online orders */
 	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
 	bool has_wechat_link; /* WeChat signs in to `account` */
 	bool is_by_wechat; /* the session has not shown that it has `phone` (MC9) */
@@ -79,6 +82,13 @@ struct page_request {
 	/* Of offers.c. */
 	json_t *offer_reader; /* owned, or NULL */
 	page_handler *on_offers;
+
+	/* Of menu.c and cart.c. Each pointer is owned, or NULL. */
+	json_t *menu_facts;
+	struct menu *menu;
+	struct menu_cart *cart;
+	bool has_loaded_cart;
+	page_handler *on_menu;
 
 	/* Of promises.c. */
 	json_t *promises; /* owned, or NULL */

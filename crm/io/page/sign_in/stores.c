@@ -49,14 +49,14 @@ struct store_hours stores_hours_today(const struct page_request *r, const char *
 
 /* ---- the list ---- */
 
-static const char *search_of(const struct page_request *r)
+const char *stores_search(const struct page_request *r)
 {
 	const char *search = http_query(r->req, "search");
 
 	return search != NULL && text_is_valid(search, SEARCH_MAX_BYTES) ? search : "";
 }
 
-static const char *skip_of(const struct page_request *r)
+const char *stores_skip(const struct page_request *r)
 {
 	const char *skip = http_query(r->req, "skip");
 
@@ -116,7 +116,7 @@ static void on_stores(struct page_request *r, const PGresult *rows)
 	if (has_more || http_has_query(r->req, "search")) {
 		html(r, "<section><form action=/stores>");
 		html_field(r, "search", tr(r, "店名、城市或地址", "Name, city or address"),
-			   search_of(r), "type=search maxlength=30");
+			   stores_search(r), "type=search maxlength=30");
 		html_end_form(r, tr(r, "查找", "Search"));
 		html(r, "</section>");
 	}
@@ -128,12 +128,12 @@ static void on_stores(struct page_request *r, const PGresult *rows)
 			add_store(r, rows, n);
 		html(r, "</section>");
 	}
-	snprintf(next, sizeof(next), "%d", atoi(skip_of(r)) + n);
+	snprintf(next, sizeof(next), "%d", atoi(stores_skip(r)) + n);
 	if (n < PQntuples(rows))
 		html(r,
 		     "<form action=/stores><input type=hidden name=search value=\"%s\">"
 		     "<button class=minor name=skip value=%s>%s</button></form>",
-		     search_of(r), next, tr(r, "更多门店", "More stores"));
+		     stores_search(r), next, tr(r, "更多门店", "More stores"));
 	html_back(r);
 	page_reply(r, tr(r, "门店", "Stores"));
 }
@@ -145,8 +145,8 @@ void page_show_stores(struct page_request *r)
 
 	snprintf(limit, sizeof(limit), "%d", PAGE_STORES + 1);
 	page_query(r, list_stores_sql, 4,
-		   (const char *const[]){ is_member ? r->account_hex : NULL, search_of(r),
-					  skip_of(r), limit },
+		   (const char *const[]){ is_member ? r->account_hex : NULL, stores_search(r),
+					  stores_skip(r), limit },
 		   on_stores);
 }
 

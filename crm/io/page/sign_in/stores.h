@@ -12,6 +12,10 @@ struct store_hours {
  * book.premises(), as PostgreSQL or JSON writes it. Yesterday's hours count until their closing. */
 struct store_hours stores_hours_today(const struct page_request *r, const char *hours);
 
+/* The query's `search` and `skip` for a list of stores; "" and "0" unless they are valid. */
+const char *stores_search(const struct page_request *r);
+const char *stores_skip(const struct page_request *r);
+
 /* If the request is for a poster's address, keep its store in a cookie, which outlasts the sign-in. */
 void stores_remember_poster(struct page_request *r);
 
