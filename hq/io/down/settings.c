@@ -221,7 +221,8 @@ static Trib__V1__OrderingSettings *read_ordering(const char *text)
 		hours[m.n_hours] = (uint32_t)json_integer_value(
 			json_array_get(json_object_get(o, "hours"), m.n_hours));
 	m.prepare_min = (uint32_t)json_integer_value(json_object_get(o, "prepare_min"));
-	m.orders_per_quarter = (uint32_t)json_integer_value(json_object_get(o, "orders_per_quarter"));
+	m.orders_per_quarter =
+		(uint32_t)json_integer_value(json_object_get(o, "orders_per_quarter"));
 	m.daily_limit = json_integer_value(json_object_get(o, "daily_limit"));
 	json_decref(o);
 	return &m;
@@ -300,7 +301,8 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_int(&per_card, pg_int(a->rows, i, DUE_QUEUED_PER_CARD_LIMIT));
 		sqltext_item_int(&wallets, pg_int(a->rows, i, DUE_WALLETS));
 		sqltext_item_int(&ambiguous, pg_int(a->rows, i, DUE_AMBIGUOUS_NO));
-		sqltext_item_bytes(&orderings, pg_text(a->rows, i, DUE_ORDERING), strlen(pg_text(a->rows, i, DUE_ORDERING)));
+		sqltext_item_bytes(&orderings, pg_text(a->rows, i, DUE_ORDERING),
+				   strlen(pg_text(a->rows, i, DUE_ORDERING)));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);

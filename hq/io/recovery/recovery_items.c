@@ -169,7 +169,8 @@ static json_t *settings_of(const Trib__V1__StoreSettings *s, const Trib__V1__Sto
 							 (json_int_t)s->queued_per_card_limit) :
 					       NULL;
 
-	return json_pack("{s:o*, s:o*, s:o*, s:s, s:s, s:i, s:b, s:o}", "queue_limits", limits, "ordering", s->ordering != NULL ? ordering_of(s->ordering) : NULL, "staff",
+	return json_pack("{s:o*, s:o*, s:o*, s:s, s:s, s:i, s:b, s:o}", "queue_limits", limits,
+			 "ordering", s->ordering != NULL ? ordering_of(s->ordering) : NULL, "staff",
 			 staff != NULL ? staff_of(staff) : NULL, "entity", s->entity, "time_zone",
 			 s->time_zone, "cutoff_min", s->cutoff_min, "allows_top_ups",
 			 !s->forbids_top_ups, "region",

@@ -48,6 +48,7 @@ ACTIONS = {
     "fetch_bills": Action("finance operations", "POST crm/bill-fetches"),
     "check_merchant": Action("finance operations", "POST crm/merchant-checks", actors="finance operations"),
     "show_address_for_replies": Action("operations"),
+    "set_ordering": Action("operations", "POST stores/*/ordering"),
     "set_brand": Action(RULES, "POST crm/brand"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
@@ -373,6 +374,13 @@ class CrmActions(RolesCase):
         self.click("Save")
 
         wait_until(lambda: self.call("GET crm/brand")["terms"] == f"By {self.role}")
+
+    def set_ordering(self):
+        minutes = 11 + self.call("GET ordering")["items"][0]["prepare_min"] % 10
+        self.begin("/ordering", "Settings", "tbody tr:first-child button")
+        self.submit(prepare_min=minutes)
+
+        self.assertEqual(self.call("GET ordering")["items"][0]["prepare_min"], minutes)
 
     def pair_reception(self):
         self.begin("/appointments?store=0101", "Pair a device")

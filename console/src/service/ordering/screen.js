@@ -32,7 +32,7 @@ export const Ordering = {
     const content = ({ items, next }) => html`<p class="note">
         ${t(
           '顾客在会员中心点单并付款，到店自取。门店在收银台接单，价格和优惠与店内一致。',
-          'Customers order and pay on the member’s page, and collect in the store. Staff serve the orders at the counter.',
+          'Customers order and pay on the member’s page, and collect in the store. Staff use the counter for this.',
         )}
       </p>
       <${OrderingStores} items=${items} reload=${state.reload} />

@@ -35,7 +35,8 @@ function Need({ need, store }) {
   </div>`
 }
 
-const readiness = row => row.missing.map(need => word('ordering_need', need)).join(t('；', '; ')) || t('已就绪', 'Ready')
+const readiness = row =>
+  row.missing.map(need => word('ordering_need', need)).join(t('；', '; ')) || t('已就绪', 'Ready')
 
 function readNumber(text, most) {
   if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= most) return Number(text)
@@ -103,7 +104,10 @@ const switchOff = (row, reload) =>
   openForm({
     title: () => t(`${storeName(row.store)}：关闭线上点单`, `${storeName(row.store)}: switch ordering off`),
     effect: () =>
-      t('该店不再接受新订单。已付款的订单仍须制作。', 'The store takes no new orders. It must still serve the paid ones.'),
+      t(
+        '该店不再接受新订单。已付款的订单仍须制作。',
+        'The store takes no new orders. It must still serve the paid ones.',
+      ),
     isRoutine: true,
     submit: ({ reason }) => save(row, { is_on: false, reason }, reload),
   })
