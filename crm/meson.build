@@ -190,6 +190,11 @@ foreach name, folder : {'page.css': 'common', 'reception.css': 'reception'}
               's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
 endforeach
 
+# The script likewise. It needs its line breaks.
+crm_style += custom_target('page.js', input: 'io/page/common/page.js', output: 'page.js.h', capture: true,
+  command: ['sh', '-c', 'sed -E "$2" "$1" | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
+            's/^[[:space:]]+//; s,/[*].*[*]/,,; /^$/d'])
+
 crm_dependencies = [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')]
 trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,
   dependencies: crm_dependencies, link_with: crm_core_lib, install: true)

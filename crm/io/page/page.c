@@ -198,6 +198,10 @@ bool page_serve(struct crmd *d, struct http_request *req)
 		frame_send_style(req);
 		return true;
 	}
+	if (strcmp(http_path(req), "/page.js") == 0) {
+		frame_send_script(req);
+		return true;
+	}
 	if (strcmp(http_path(req), "/logo") == 0) {
 		brand_send_logo(req);
 		return true;

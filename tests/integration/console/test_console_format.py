@@ -10,7 +10,7 @@ import pytest
 import npm
 from harness import TOP
 
-PATTERNS = ("{console,counter}/**/*.{js,css}", "crm/**/*.css", "tests/integration/**/*_probe.js")
+PATTERNS = ("{console,counter}/**/*.{js,css}", "crm/**/*.{js,css}", "tests/integration/**/*_probe.js")
 
 
 @pytest.mark.slow

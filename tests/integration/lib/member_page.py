@@ -28,12 +28,19 @@ class Page(collections.namedtuple("Page", "status path headers html")):
     @property
     def text(self):
         """What a member reads, with single blanks."""
-        return " ".join(html.unescape(re.sub("<[^>]*>", " ", re.sub("</?i>", "", self.html))).split())
+        shown = re.sub("</?i>|<[^>]* hidden>[^<]*", "", self.html)
+        return " ".join(html.unescape(re.sub("<[^>]*>", " ", shown)).split())
 
     @property
     def error(self):
         found = re.search("<p role=alert>(.*?)</p>", self.html)
         return found and html.unescape(found[1])
+
+    @property
+    def refresh(self):
+        """How a browser without scripts reloads the page, such as "60; url=/"; or None."""
+        found = re.search('<noscript><meta http-equiv=refresh content="([^"]*)"', self.html)
+        return found and found[1]
 
     def values(self, name):
         """Of all fields with this name."""

@@ -67,7 +67,7 @@ class CardPage(PageCase):
     def test_the_first_page_reloads_each_minute_ten_times(self):
         visitor, paths = self.with_pass(self.card()), ["/"]
 
-        while (refresh := visitor.get(paths[-1]).headers["Refresh"]) and len(paths) < 20:
+        while (refresh := visitor.get(paths[-1]).refresh) and len(paths) < 20:
             paths.append(re.fullmatch("60; url=(.*)", refresh)[1])
 
         self.assertEqual(len(paths), 11)

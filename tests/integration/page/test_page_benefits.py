@@ -195,7 +195,7 @@ class Benefits(PaymentCase):
 
         self.assertIn("Top up ¥500, get ¥60 extra", first)
         self.assertRegex(offers, "You get ¥1,150 With the tier Gold .* A year of Gold Gold for 12 months .* 12% off")
-        self.assertEqual(["Refresh" in page.headers for page in (waiting, visitor.get(waiting.path))], [True, False])
+        self.assertEqual([page.refresh for page in (waiting, visitor.get(waiting.path))], ["3", None])
         self.assertRegex(visitor.get(waiting.path).text, "Credited .* ¥500.00 Bonus ¥60.00")
         self.wait_for(visitor, "/history", "Paid in ¥500.00 · Bonus ¥60.00")
         self.assertNotIn("extra", self.sign_in(self.card(450001)).get("/").text)  # above `balance_max`

@@ -16,6 +16,7 @@
 
 #define QR_VERSION 3 /* 29 by 29 modules */
 #define QR_MARGIN 4
+#define RELOAD_S 60
 #define RELOADS_MAX 10
 #define CALLS_MAX 64 /* a third of the requests that may run (CR23) */
 
@@ -94,22 +95,25 @@ static void add_reload(struct page_request *r)
 {
 	const char *given = http_query(r->req, "reload");
 	long n = given != NULL && page_is_digits(given, 1, 2) ? strtol(given, NULL, 10) : 0;
-	char header[48];
+	char path[32];
 
-	snprintf(header, sizeof(header), "60; url=/?reload=%ld", n + 1);
-	if (n < RELOADS_MAX)
-		http_reply_header(r->req, "Refresh", header);
+	snprintf(path, sizeof(path), "/?reload=%ld", n + 1);
+	page_refresh_from(r, n < RELOADS_MAX ? RELOAD_S : 0, path);
 	html(r, " · <a href=/>%s</a>", tr(r, "刷新", "Reload"));
 }
 
+/* A till asks for the PIN with an old code, so the code stays, and the script changes only these words. */
 static void add_validity(struct page_request *r)
 {
 	time_t until_s = crm_wall_ms() / 1000 + MEMBER_CODE_FRESH_S;
 	char until[8];
 
 	strftime(until, sizeof(until), "%H:%M", localtime_r(&until_s, &(struct tm){ 0 }));
+	sqltext_addf(&r->html, "<span data-seconds=%d>", MEMBER_CODE_FRESH_S);
 	html(r, tr(r, "%s 前免密，单日限 %s", "No PIN until %s, up to %s a day"), until,
 	     offer_yuan(page_int(r->member_code, "code_limit")).text);
+	html(r, "</span><b class=hot hidden>%s</b>",
+	     tr(r, "免密已过期，付款需输入密码", "This code is old, and needs your PIN"));
 }
 
 static void add_hint(struct page_request *r, const struct member_code *code, const json_t *page)

@@ -281,7 +281,7 @@ static void add_reminder(struct page_request *r, const char *path, enum html_ico
 /* The books learn of a registration a moment after ONLINE. */
 static void add_opening(struct page_request *r)
 {
-	http_reply_header(r->req, "Refresh", "2");
+	page_refresh(r, 2);
 	html_result(r, tr(r, "账户已开通，稍后即可在这里查看。",
 			  "Your account is open, and will show here in a moment."));
 	html(r, "<a class=button href=/>%s</a>", tr(r, "刷新", "Reload"));

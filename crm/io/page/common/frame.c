@@ -17,6 +17,18 @@ static const char reception_style[] = {
 	0
 };
 
+static const char script[] = {
+#include "page.js.h"
+	0
+};
+
+void frame_send_script(struct http_request *req)
+{
+	http_reply_header(req, "Content-Type", "text/javascript");
+	http_reply_header(req, "Cache-Control", "max-age=3600");
+	http_reply(req, 200, script, sizeof(script) - 1);
+}
+
 void frame_send_style(struct http_request *req)
 {
 	struct sqltext css = { 0 };
@@ -129,6 +141,24 @@ static void add_tabs(struct page_request *r)
 	html(r, "</nav>");
 }
 
+/* Ends the head, and begins the body. */
+static void add_body(struct page_request *r)
+{
+	const char *path = r->frame.refresh_path;
+	char seconds[16];
+
+	snprintf(seconds, sizeof(seconds), "%u", r->frame.refresh_s);
+	if (r->has_script)
+		html(r, "<script src=\"/page.js?v=%s\" defer></script>", TRIB_VERSION);
+	if (r->frame.refresh_s > 0)
+		html(r, "<noscript><meta http-equiv=refresh content=\"%s%s%s\"></noscript>",
+		     seconds, path[0] != '\0' ? "; url=" : "", path);
+	html(r, "<body%s", r->frame.is_tinted ? " class=tinted" : "");
+	if (r->frame.is_refreshed)
+		html(r, " data-refresh=%s data-url=\"%s\"", seconds, path);
+	html(r, ">");
+}
+
 void frame_add(struct page_request *r, const char *title)
 {
 	struct sqltext content = r->html;
@@ -146,7 +176,7 @@ void frame_add(struct page_request *r, const char *title)
 		     brand_version().text);
 	else
 		html(r, "<link rel=icon href=data:,>");
-	html(r, "<body%s>", r->frame.is_tinted ? " class=tinted" : "");
+	add_body(r);
 	add_header(r, title);
 	html(r, "<main>");
 	add_notice(r);

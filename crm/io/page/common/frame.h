@@ -1,4 +1,4 @@
-/* What surrounds the content of every page: the stylesheet, the header, notices, the footer and the tabs. */
+/* What surrounds the content of every page: stylesheet, script, header, notices, footer and tabs. */
 #ifndef TRIB_CRM_FRAME_H
 #define TRIB_CRM_FRAME_H
 
@@ -11,5 +11,6 @@ void frame_add(struct page_request *r, const char *title);
 const char *frame_first_path(const struct page_request *r);
 
 void frame_send_style(struct http_request *req);
+void frame_send_script(struct http_request *req);
 
 #endif

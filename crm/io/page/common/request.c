@@ -203,6 +203,20 @@ bool page_read_cookie(struct page_request *r)
 
 /* ---- ends ---- */
 
+void page_refresh_from(struct page_request *r, unsigned seconds, const char *path)
+{
+	if (strcmp(http_method(r->req), "GET") != 0)
+		return;
+	r->has_script = r->frame.is_refreshed = true;
+	r->frame.refresh_s = seconds;
+	snprintf(r->frame.refresh_path, sizeof(r->frame.refresh_path), "%s", path);
+}
+
+void page_refresh(struct page_request *r, unsigned seconds)
+{
+	page_refresh_from(r, seconds, "");
+}
+
 void page_send(struct page_request *r, int status, const char *type, const char *body)
 {
 	http_reply_header(r->req, "Content-Type", type);
@@ -210,7 +224,8 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	http_reply_header(r->req, "X-Content-Type-Options", "nosniff");
 	http_reply_header(r->req, "Referrer-Policy", "same-origin");
 	http_reply_header(r->req, "Content-Security-Policy",
-			  r->has_script ? POLICY "; script-src 'self'" : POLICY);
+			  r->has_script ? POLICY "; script-src 'self'; connect-src 'self'" :
+					  POLICY);
 	if (page_is_encrypted(r->d))
 		http_reply_header(r->req, "Strict-Transport-Security", "max-age=31536000");
 	http_reply(r->req, status, body, strlen(body));

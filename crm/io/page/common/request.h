@@ -35,6 +35,9 @@ struct page_frame {
 	bool is_refusal; /* the error is all that the page has to say */
 	bool has_button_bar; /* instead of the tabs */
 	const char *link, *link_text; /* borrowed: the header's link; NULL for the other language */
+	bool is_refreshed; /* this and the next two are set by page_refresh_from() */
+	unsigned refresh_s;
+	char refresh_path[64];
 };
 
 struct page_request;
@@ -67,7 +70,7 @@ struct page_request {
 	struct page_frame frame;
 	const char *error; /* static: what the member has to correct; or NULL */
 	int status; /* of the response, if there is an error */
-	bool has_script; /* the page loads a script of ours */
+	bool has_script; /* the page loads page.js, and may load another script of ours */
 
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */
@@ -200,6 +203,13 @@ bool page_note_opt_out(struct page_request *r, const char *contact, const char *
 bool page_lift_opt_outs(struct page_request *r, const char *class);
 
 /* ---- ends ---- */
+
+/* Let the page to come refresh itself after so many seconds, and when the member returns to it. The script keeps what is
+ * shown until a fetch succeeds. The refreshing ends with a page that does not call this. It has no effect in a POST. */
+void page_refresh(struct page_request *r, unsigned seconds);
+
+/* The same, but the timer fetches this path, which is copied. With 0 seconds there is no timer. */
+void page_refresh_from(struct page_request *r, unsigned seconds, const char *path);
 
 /* Respond with `html` under this heading. */
 void page_reply(struct page_request *r, const char *title);

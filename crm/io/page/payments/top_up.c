@@ -565,7 +565,7 @@ static void add_reload(struct page_request *r, const json_t *p)
 	if ((!gateway_has(p, "state", "created") && !gateway_has(p, "state", "paid")) ||
 	    page_int(p, "age_s") > 2 * PAYMENT_OPEN_S)
 		return;
-	http_reply_header(r->req, "Refresh", page_int(p, "age_s") < 120 ? "3" : "10");
+	page_refresh(r, page_int(p, "age_s") < 120 ? 3 : 10);
 	html(r, "<small>%s</small>",
 	     tr(r, "本页会自动刷新，请勿重复支付。",
 		"This page reloads by itself. Do not pay again."));

@@ -1,0 +1,63 @@
+/* The member's page works without this script. docs/internals/service/page.md has the design. */
+/* The build removes indentation and each comment that is on one line. */
+const TIMEOUT_MS = 10000
+const RETRY_MS = 5000
+const edited = new Set()
+let shownAt = Date.now()
+let retryAt = 0
+let isFetching = false
+
+const isTyping = () => document.activeElement.matches('textarea, select, input:not([type=radio], [type=checkbox])')
+
+/* A field that the member has changed takes the place of its new copy. */
+function show(page) {
+  for (const old of edited) {
+    const isChoice = old.type === 'radio' || old.type === 'checkbox'
+    const isCopy = field => field.name === old.name && (!isChoice || field.value === old.value)
+    const copy = [...page.querySelectorAll('[name]')].find(isCopy)
+    if (copy) copy.replaceWith(old)
+  }
+  page.querySelectorAll('noscript').forEach(element => element.remove())
+  document.title = page.title
+  document.body.replaceWith(page.body)
+}
+
+/* A redirect may lead to another site, so the browser itself must follow it. */
+async function load(url) {
+  const askedAt = Date.now()
+  const abort = new AbortController()
+  const timer = setTimeout(() => abort.abort(), TIMEOUT_MS)
+  isFetching = true
+  try {
+    const response = await fetch(url, { redirect: 'manual', signal: abort.signal })
+    if (response.type === 'opaqueredirect') return location.reload()
+    if (response.status >= 500 || response.status === 429) throw response
+    const text = await response.text()
+    if (response.status === 204 || isTyping()) return
+    show(new DOMParser().parseFromString(text, 'text/html'))
+    shownAt = askedAt
+  } catch (error) {
+    retryAt = Date.now() + RETRY_MS
+  } finally {
+    clearTimeout(timer)
+    isFetching = false
+  }
+}
+
+/* Timers stop while a phone sleeps, so each tick reads the clock. */
+function tick(hasReturned) {
+  const { refresh, url } = document.body.dataset
+  const ageS = (Date.now() - shownAt) / 1000
+  for (const element of document.querySelectorAll('[data-seconds]')) {
+    element.hidden = ageS >= element.dataset.seconds
+    element.nextElementSibling.hidden = !element.hidden
+  }
+  if (document.hidden || isFetching || isTyping() || (Date.now() < retryAt && !hasReturned)) return
+  if (hasReturned && refresh && ageS >= 1) load(location.href)
+  else if (refresh > 0 && ageS >= refresh) load(url || location.href)
+}
+
+addEventListener('input', event => edited.add(event.target))
+addEventListener('online', () => tick(true))
+document.addEventListener('visibilitychange', () => tick(true))
+setInterval(() => tick(false), 500)
