@@ -40,7 +40,7 @@ class Page(collections.namedtuple("Page", "status path headers html")):
     def refresh(self):
         """How a browser without scripts reloads the page, such as "60; url=/"; or None."""
         found = re.search('<noscript><meta http-equiv=refresh content="([^"]*)"', self.html)
-        return found and found[1]
+        return found and html.unescape(found[1])
 
     def values(self, name):
         """Of all fields with this name."""

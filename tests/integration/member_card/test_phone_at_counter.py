@@ -2,11 +2,9 @@
 zbarimg reads each code from the phone's screen, or the lane's fake camera does."""
 
 import json
-import re
 import shutil
 import subprocess
 import unittest
-import urllib.request
 
 import pytest
 
@@ -129,10 +127,9 @@ class PhoneAtCounter(PaymentCase):
         wait_until(lambda: "新客见面礼" in self.visit("/coupons"), every=0.5)
         self.assertNotIn("付款需输入密码", self.visit("/"))
         phone.follow("/top-up")
-        phone.submit("/top-up", other_amount="600")
-        phone.submit("/pay")
-        urllib.request.urlopen(phone.find("a.button").get_attribute("href")).close()
-        payment = re.search(r"number=(OL\w+)", phone.driver.page_source)[1]
+        phone.submit("/pay", other_amount="600")
+        payment = wait_until(lambda: next(iter(self.gateways.orders), None))
+        wait_until(lambda: not phone.driver.current_url.startswith(self.public))
         self.pay(payment)
         self.wait_payment(payment, state="credited")
         self.chain.wait_booked()

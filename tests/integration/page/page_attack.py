@@ -33,7 +33,7 @@ def enter_state(connection, visitor, state):
     if state == "header":
         connection.sendall(header(visitor, "GET /")[:-2])
     elif state == "body":
-        connection.sendall(header(visitor, "GET /pay.js"))  # now the server knows the caller
+        connection.sendall(header(visitor, "GET /code"))  # now the server knows the caller
         read_status(connection)
         connection.sendall(header(visitor, "POST /profile", **{"Content-Length": "100"}) + b"name=")
     elif state == "unread":

@@ -195,8 +195,9 @@ class Benefits(PaymentCase):
 
         self.assertIn("Top up ¥500, get ¥60 extra", first)
         self.assertRegex(offers, "You get ¥1,150 With the tier Gold .* A year of Gold Gold for 12 months .* 12% off")
-        self.assertEqual([page.refresh for page in (waiting, visitor.get(waiting.path))], ["3", None])
-        self.assertRegex(visitor.get(waiting.path).text, "Credited .* ¥500.00 Bonus ¥60.00")
+        self.assertEqual(waiting.refresh, "3")
+        self.wait_for(visitor, waiting.path, "Credited ¥500.00 Bonus ¥60.00 Your balance ¥560.00")
+        self.assertIsNone(visitor.get(visitor.get(waiting.path).refresh.partition("url=")[2]).refresh)
         self.wait_for(visitor, "/history", "Paid in ¥500.00 · Bonus ¥60.00")
         self.assertNotIn("extra", self.sign_in(self.card(450001)).get("/").text)  # above `balance_max`
 
@@ -209,10 +210,18 @@ class Benefits(PaymentCase):
         self.assertIn('value="200" checked', pages[2].html)
         self.assertIn("refund of what you have paid in and not spent", pages[0].text)
 
+    def test_an_amount_that_gives_less_than_its_button_has_shown_needs_a_confirmation(self):
+        visitor = self.sign_in(self.card())
+        self.assertIn("""name=gifts_50000 value='{"bonus":6000,""", visitor.get("/top-up").html)
+
+        pages = [visitor.post("/pay", amount="500", gifts_50000=f'{{"bonus":{bonus}}}') for bonus in (6000, 6001)]
+
+        self.assertEqual([(page.status, "Pay now" in page.text) for page in pages], [(200, True), (409, False)])
+
     def test_a_typed_amount_counts_instead_of_the_chosen_one(self):
         visitor = self.sign_in(self.card())
 
-        typed, wrong = (visitor.post("/top-up", amount="500", other_amount=text) for text in ("12.5", "twelve"))
+        typed, wrong = (visitor.post("/pay", amount="500", other_amount=text) for text in ("12.5", "twelve"))
 
         self.assertIn("¥12.50 A top-up", typed.text)
         self.assertIn("Enter an amount", wrong.error)
@@ -235,8 +244,8 @@ class Benefits(PaymentCase):
             for name in ("benefits", "tiers", "coupons", "top-up"):
                 phone.driver.get(f"{self.public}/{name}")
                 phone.look(f"bakery-{name}")
-            phone.submit("/top-up", amount="1000")
-            self.assertIn("¥150.00", phone.look("bakery-quote"))
+            phone.submit("/top-up")
+            self.assertIn("¥199", phone.look("bakery-quote"))
             phone.follow("/history")
             self.assertNotIn("× 40", phone.text)
             phone.find(".list summary").click()

@@ -753,8 +753,8 @@ class Payments(PaymentCase):
         member, visitor = self.visit()
         driver = self.open_browser(visitor)
 
-        for language, steps in (("zh", ("充值", "下一步", "微信支付", "去支付", "支付 Pay", "返回会员卡")),
-                                ("en", ("Top up", "Continue", "Alipay", "Pay now", "支付 Pay", "Back to my card"))):
+        for language, steps in (("zh", ("充值", "微信支付", "支付 Pay", "返回会员卡")),
+                                ("en", ("Top up", "Alipay", "支付 Pay", "Back to my card"))):
             driver.get(f"{self.public}/?lang={language}")
             for text in steps:
                 self.press(driver, text)

@@ -108,6 +108,18 @@ void html_result(struct page_request *r, const char *text)
 	html(r, "<p role=status>%s</p></section>", text);
 }
 
+void html_begin_result(struct page_request *r, enum html_icon icon, const char *heading,
+		       json_int_t fen)
+{
+	html(r, "<section class=result>");
+	html_disc(r, icon, icon == ICON_CHECK ? "done" : "");
+	if (heading != NULL)
+		html(r, "<h2>%s</h2>", heading);
+	html(r, "<strong>");
+	html_figure(r, html_fen(fen).text);
+	html(r, "</strong>");
+}
+
 void html_back(struct page_request *r)
 {
 	if (r->access != ACCESS_ACCOUNT)

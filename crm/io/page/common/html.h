@@ -49,6 +49,10 @@ void html_empty(struct page_request *r, enum html_icon icon, const char *text);
 /* A section that reports a success. */
 void html_result(struct page_request *r, const char *text);
 
+/* Begin a section that shows so many fen in large figures, below an icon and a heading. That may be NULL. */
+void html_begin_result(struct page_request *r, enum html_icon icon, const char *heading,
+		       json_int_t fen);
+
 /* A link to the first page, unless the page has tabs. */
 void html_back(struct page_request *r);
 

@@ -61,3 +61,19 @@ addEventListener('input', event => edited.add(event.target))
 addEventListener('online', () => tick(true))
 document.addEventListener('visibilitychange', () => tick(true))
 setInterval(() => tick(false), 500)
+
+/* The page that leads to a wallet opens it at once. Going back or reloading then shows the result, and pays nothing. */
+const pay = document.getElementById('pay')
+if (pay) {
+  const result = document.getElementById('result').href
+  history.replaceState(null, '', result)
+  if (pay.href) {
+    addEventListener('pageshow', event => event.persisted && location.reload())
+    pay.click()
+  } else {
+    const onAnswer = answer => answer.err_msg.endsWith(':ok') && location.replace(result)
+    pay.onclick = () => WeixinJSBridge.invoke('getBrandWCPayRequest', JSON.parse(pay.dataset.arguments), onAnswer)
+    if (window.WeixinJSBridge) pay.click()
+    else document.addEventListener('WeixinJSBridgeReady', pay.onclick)
+  }
+}

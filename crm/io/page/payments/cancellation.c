@@ -197,8 +197,8 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 
 static void add_refund(struct page_request *r, const json_t *quote, const char *field)
 {
-	html(r, "<section><h2>%s</h2><strong>%s</strong><dl>", tr(r, "可退金额", "Refund"),
-	     html_yuan(quote, field).text);
+	html_begin_result(r, ICON_WALLET, tr(r, "可退金额", "Refund"), page_int(quote, field));
+	html(r, "<dl>");
 }
 
 static void show_package(struct page_request *r)

@@ -15,6 +15,7 @@
 #include "crm/io/online/membership_order.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/payments/wallet.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/payments/top_up.h"
 #include "crm/io/payments/gateway_client.h"
@@ -172,7 +173,7 @@ static void on_catalog(struct page_request *r, json_t *catalog)
 static void read_plans(struct page_request *r)
 {
 	r->on_answer = on_catalog;
-	if (!top_up_asks_for_payer(r, "/memberships") && may_call_store(r))
+	if (!wallet_asks_for_payer(r, "/memberships") && may_call_store(r))
 		till_client_call(r->d, "GET", "/v1/catalog", NULL, NULL, on_store_answer, r);
 }
 
@@ -260,17 +261,13 @@ static void on_quote(struct page_request *r, json_t *answer)
 	add_period(r, answer);
 	html(r, "<p><small>%s</small></p>", offers_membership_refund_terms(r));
 	offers_add_terms_link(r, false);
-	for (int is_alipay = 0; is_alipay < 2 && code[0] == '\0'; is_alipay++) {
-		const char *gateway = is_alipay ? "alipay" : "wechat";
-
-		if (!top_up_has_gateway(r, gateway))
-			continue;
+	if (code[0] == '\0' && wallet_is_usable(r, wallet_first(r))) {
 		begin_order(r, "/membership/pay", answer);
-		html(r, "<input type=hidden name=gateway value=%s>", gateway);
-		html_end_form(r, is_alipay ? tr(r, "支付宝", "Alipay") :
-					     tr(r, "微信支付", "WeChat Pay"));
+		html(r, "<div class=buttons>");
+		wallet_add_buttons(r);
+		html(r, "</div></form>");
 	}
-	top_up_add_phone_hint(r);
+	wallet_add_phone_hint(r);
 	begin_order(r, "/membership/buy", answer);
 	add_nonce(r);
 	html_field(
@@ -306,9 +303,9 @@ static void on_last_quote(struct page_request *r, json_t *answer)
 
 void page_pay_membership(struct page_request *r)
 {
-	const char *gateway = page_has(r, "gateway", "alipay") ? "alipay" : "wechat";
+	const char *gateway = wallet_chosen(r);
 
-	if (top_up_has_gateway(r, gateway))
+	if (wallet_is_usable(r, gateway))
 		quote(r, gateway, on_last_quote);
 	else
 		page_refuse_unknown(r);

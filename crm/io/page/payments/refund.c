@@ -138,9 +138,10 @@ static void on_payment(struct page_request *r, const PGresult *rows)
 	}
 	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	is_unused = json_is_null(json_object_get(r->kept, "obstacle"));
-	html(r, "<section><h2>%s</h2><strong>%s</strong><dl>",
-	     is_unused ? tr(r, "可退金额", "Refund") : tr(r, "支付金额", "Paid"),
-	     html_yuan(r->kept, "amount").text);
+	html_begin_result(r, ICON_WALLET,
+			  is_unused ? tr(r, "可退金额", "Refund") : tr(r, "支付金额", "Paid"),
+			  page_int(r->kept, "amount"));
+	html(r, "<dl>");
 	html_row(r, tr(r, "支付时间", "Paid at"), json_text(r->kept, "at"));
 	if (is_unused)
 		add_confirmation(r);

@@ -9,6 +9,7 @@
 #include "crm/core/renewal.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/payments/wallet.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/payments/top_up.h"
 #include "crm/io/payments/renewal_settings.h"
@@ -71,7 +72,7 @@ static enum gateway_offer judge_method(const struct page_request *r, const struc
 {
 	const json_t *offer = offer_of(r);
 
-	if (m->name == NULL || top_up_needs_phone(r, m->name) ||
+	if (m->name == NULL || wallet_needs_phone(r, m->name) ||
 	    (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)))
 		return GATEWAY_NOT_SET_UP;
 	return renewal_settings_offers(r->d, m->name, json_text(offer, "plan"),
@@ -141,7 +142,7 @@ static void add_offer(struct page_request *r)
 			     "<label class=choice><input type=radio name=method value=\"%s\" required>%s</label>",
 			     m->name, tr(r, m->zh, m->en));
 	}
-	top_up_add_phone_hint(r);
+	wallet_add_phone_hint(r);
 	html(r,
 	     "</fieldset><label class=choice><input type=checkbox name=agree value=yes required>%s</label>",
 	     tr(r, "我已阅读并同意以上内容。", "I have read this, and agree."));
