@@ -90,10 +90,12 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/ordering/pictures.c',
   'io/page/page.c',
   'io/page/payments/cancellation.c',
+  'io/page/payments/payments.c',
   'io/page/payments/purchase.c',
   'io/page/payments/refund.c',
   'io/page/payments/renewal.c',
   'io/page/payments/top_up.c',
+  'io/page/payments/wallet.c',
   'io/page/profile/codes.c',
   'io/page/profile/messages.c',
   'io/page/profile/notice.c',
@@ -162,9 +164,9 @@ crm_sql = sql_header.process(
   'io/page/card/history.sql',
   'io/page/card/home.sql',
   'io/page/ordering/menu_stores.sql',
+  'io/page/payments/payments.sql',
   'io/page/payments/refund.sql',
   'io/page/payments/renewal.sql',
-  'io/page/payments/top_up.sql',
   'io/page/profile/messages.sql',
   'io/page/profile/privacy.sql',
   'io/page/profile/wechat.sql',
@@ -196,9 +198,12 @@ foreach name, folder : {'page.css': 'common', 'reception.css': 'reception', 'ord
               's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
 endforeach
 
-# The script keeps its line breaks, which end its statements.
-crm_style += custom_target('ordering.js', input: 'io/page/ordering/ordering.js', output: 'ordering.js.h', capture: true,
-  command: ['sh', '-c', 'od -An -v -tu1 "$1" | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@'])
+# The scripts likewise. They need their line breaks.
+foreach name, folder : {'page.js': 'common', 'ordering.js': 'ordering'}
+  crm_style += custom_target(name, input: 'io/page' / folder / name, output: name + '.h', capture: true,
+    command: ['sh', '-c', 'sed -E "$2" "$1" | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
+              's/^[[:space:]]+//; s,/[*].*[*]/,,; /^$/d'])
+endforeach
 
 crm_dependencies = [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')]
 trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,

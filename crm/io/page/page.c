@@ -201,12 +201,13 @@ bool page_serve(struct crmd *d, struct http_request *req)
 		frame_send_style(req);
 		return true;
 	}
-	if (strcmp(http_path(req), "/ordering.js") == 0) {
-		frame_send_ordering_script(req);
-		return true;
-	}
 	if (strcmp(http_path(req), "/picture") == 0) {
 		pictures_serve(d, req);
+		return true;
+	}
+	if (strcmp(http_path(req), "/page.js") == 0 ||
+	    strcmp(http_path(req), "/ordering.js") == 0) {
+		frame_send_script(req);
 		return true;
 	}
 	if (strcmp(http_path(req), "/logo") == 0) {

@@ -22,16 +22,24 @@ static const char ordering_style[] = {
 #include "ordering.css.h"
 	0
 };
-static const unsigned char ordering_script[] = {
-#include "ordering.js.h"
+
+static const char script[] = {
+#include "page.js.h"
+	0
 };
 
-void frame_send_ordering_script(struct http_request *req)
+static const char ordering_script[] = {
+#include "ordering.js.h"
+	0
+};
+
+void frame_send_script(struct http_request *req)
 {
-	http_reply_header(req, "Content-Type", "text/javascript; charset=utf-8");
-	http_reply_header(req, "X-Content-Type-Options", "nosniff");
+	const char *text = strcmp(http_path(req), "/ordering.js") == 0 ? ordering_script : script;
+
+	http_reply_header(req, "Content-Type", "text/javascript");
 	http_reply_header(req, "Cache-Control", "max-age=3600");
-	http_reply(req, 200, (const char *)ordering_script, sizeof(ordering_script));
+	http_reply(req, 200, text, strlen(text));
 }
 
 void frame_send_style(struct http_request *req)
@@ -167,6 +175,31 @@ static const char *style_of(const struct page_request *r)
 	return strcmp(frame_first_path(r), "/") == 0 ? "style" : "reception";
 }
 
+/* Ends the head, and begins the body. */
+static void add_body(struct page_request *r)
+{
+	const char *path = r->frame.refresh_path;
+	char seconds[16];
+
+	snprintf(seconds, sizeof(seconds), "%u", r->frame.refresh_s);
+	if (r->has_script)
+		html(r, "<script src=\"/page.js?v=%s\" defer></script>", TRIB_VERSION);
+	if (r->frame.is_ordering) {
+		r->has_script = true;
+		html(r, "<script type=module src=\"/ordering.js?v=%s\"></script>", TRIB_VERSION);
+	}
+	if (r->frame.refresh_s > 0)
+		html(r, "<noscript><meta http-equiv=refresh content=\"%s%s%s\"></noscript>",
+		     seconds, path[0] != '\0' ? "; url=" : "", path);
+	if (r->frame.add_header != NULL)
+		html(r, "<body class=shop");
+	else
+		html(r, "<body%s", r->frame.is_tinted ? " class=tinted" : "");
+	if (r->frame.is_refreshed)
+		html(r, " data-refresh=%s data-url=\"%s\"", seconds, path);
+	html(r, ">");
+}
+
 void frame_add(struct page_request *r, const char *title)
 {
 	struct sqltext content = r->html;
@@ -183,17 +216,11 @@ void frame_add(struct page_request *r, const char *title)
 		     brand_version().text);
 	else
 		html(r, "<link rel=icon href=data:,>");
-	if (r->frame.is_ordering) {
-		r->has_script = true;
-		html(r, "<script type=module src=/ordering.js></script>");
-	}
-	if (r->frame.add_header != NULL) {
-		html(r, "<body class=shop>");
+	add_body(r);
+	if (r->frame.add_header != NULL)
 		r->frame.add_header(r);
-	} else {
-		html(r, "<body%s>", r->frame.is_tinted ? " class=tinted" : "");
+	else
 		add_header(r, title);
-	}
 	html(r, "<main>");
 	add_notice(r);
 	sqltext_add(&r->html, content.data != NULL ? content.data : "");

@@ -203,6 +203,20 @@ bool page_read_cookie(struct page_request *r)
 
 /* ---- ends ---- */
 
+void page_refresh_from(struct page_request *r, unsigned seconds, const char *path)
+{
+	if (strcmp(http_method(r->req), "GET") != 0)
+		return;
+	r->has_script = r->frame.is_refreshed = true;
+	r->frame.refresh_s = seconds;
+	snprintf(r->frame.refresh_path, sizeof(r->frame.refresh_path), "%s", path);
+}
+
+void page_refresh(struct page_request *r, unsigned seconds)
+{
+	page_refresh_from(r, seconds, "");
+}
+
 void page_send(struct page_request *r, int status, const char *type, const char *body)
 {
 	http_reply_header(r->req, "Content-Type", type);

@@ -51,7 +51,7 @@ function showPrice(form) {
   const total = find('.total[data-price]', form)
   if (!total) return
   const unit = [total, ...findAll(':checked', form)].reduce((sum, part) => sum + Number(part.dataset.price), 0)
-  const sign = Object.assign(document.createElement('i'), { textContent: '¥' })
+  const sign = Object.assign(document.createElement('i'), { textContent: '\u00a5' })
   const qty = form.elements.qty.validity.valid ? Number(form.elements.qty.value) : 1
   total.replaceChildren(sign, ((unit * qty) / 100).toLocaleString('en'))
   findAll('[data-step]', form).forEach(button => (button.hidden = false))
