@@ -84,12 +84,19 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/common/html.c',
   'io/page/common/offers.c',
   'io/page/common/request.c',
+  'io/page/ordering/cart.c',
+  'io/page/ordering/menu.c',
+  'io/page/ordering/menu_page.c',
+  'io/page/ordering/menu_stores.c',
+  'io/page/ordering/pictures.c',
   'io/page/page.c',
   'io/page/payments/cancellation.c',
+  'io/page/payments/payments.c',
   'io/page/payments/purchase.c',
   'io/page/payments/refund.c',
   'io/page/payments/renewal.c',
   'io/page/payments/top_up.c',
+  'io/page/payments/wallet.c',
   'io/page/profile/codes.c',
   'io/page/profile/messages.c',
   'io/page/profile/notice.c',
@@ -158,9 +165,10 @@ crm_sql = sql_header.process(
   'io/page/benefits/benefits.sql',
   'io/page/card/history.sql',
   'io/page/card/home.sql',
+  'io/page/ordering/menu_stores.sql',
+  'io/page/payments/payments.sql',
   'io/page/payments/refund.sql',
   'io/page/payments/renewal.sql',
-  'io/page/payments/top_up.sql',
   'io/page/profile/messages.sql',
   'io/page/profile/privacy.sql',
   'io/page/profile/wechat.sql',
@@ -185,11 +193,18 @@ crm_routes = custom_target('crm_routes', output: ['routes.c', 'handlers.h'], dep
 
 # Each stylesheet as the bytes of an array, without indentation, comments and line breaks.
 crm_style = []
-foreach name, folder : {'page.css': 'common', 'reception.css': 'reception'}
+foreach name, folder : {'page.css': 'common', 'reception.css': 'reception', 'ordering.css': 'ordering'}
   crm_style += custom_target(name, input: 'io/page' / folder / name, output: name + '.h',
     capture: true,
     command: ['sh', '-c', 'sed -E "$2" "$1" | paste -sd " " | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
               's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
+endforeach
+
+# The scripts likewise. They need their line breaks.
+foreach name, folder : {'page.js': 'common', 'ordering.js': 'ordering'}
+  crm_style += custom_target(name, input: 'io/page' / folder / name, output: name + '.h', capture: true,
+    command: ['sh', '-c', 'sed -E "$2" "$1" | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
+              's/^[[:space:]]+//; s,/[*].*[*]/,,; /^$/d'])
 endforeach
 
 crm_dependencies = [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')]

@@ -15,12 +15,12 @@
 #define ONLINE_ORDER_MAX_DAYS 30 /* from its payment to its pick-up */
 #define PICKUP_SLOT_MIN 15
 
-/* As OrderingSettings of down.proto. */
+/* A copy of OrderingSettings in proto/down.proto. */
 struct ordering_settings {
-	bool is_on;
-	uint16_t hours[14];
+	bool is_on; /* false: all else is 0 */
+	uint16_t hours[14]; /* the opening and the closing minute of each day from Monday on */
 	int32_t prepare_min, orders_per_quarter;
-	int64_t daily_limit;
+	int64_t daily_limit; /* the quota `online_orders`, in fen; INT64_MAX: no limit */
 };
 
 /* Whether the text, which may be NULL, has the form of an online order's number. */

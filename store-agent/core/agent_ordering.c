@@ -122,7 +122,7 @@ static const char *judge_amount(const struct agent_case *x, int64_t shelf)
 
 	if (shelf > (x->c->account != NULL ? ONLINE_ORDER_MAX_MINOR : ONLINE_ORDER_GUEST_MAX_MINOR))
 		return "too_large";
-	return limit >= 0 && shelf > limit - x->l->orders.shelf_today ? "store_limit" : NULL;
+	return shelf > limit - x->l->orders.shelf_today ? "store_limit" : NULL;
 }
 
 static enum code refuse(const struct agent_case *x, const char *word)

@@ -31,7 +31,7 @@ struct page_route {
 	X("POST", "/forgot-pin/code", page_check_pin_sms, ACCESS_ACCOUNT) \
 	X("GET", "/block", page_show_block, ACCESS_ACCOUNT) \
 	X("POST", "/block", page_block_card, ACCESS_ACCOUNT) \
-	X("GET", "/stores", page_show_stores, ACCESS_NUMBER) \
+	X("GET", "/stores", page_show_stores, ACCESS_NONE) \
 	X("GET", "/terms", page_show_terms, ACCESS_NONE) \
 	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
 	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
@@ -40,6 +40,10 @@ struct page_route {
 	X("GET", "/tiers", page_show_tiers, ACCESS_ACCOUNT) \
 	X("GET", "/coupons", page_show_coupons, ACCESS_ACCOUNT) \
 	X("GET", "/history", page_show_history, ACCESS_ACCOUNT) \
+	X("GET", "/menu", page_show_menu, ACCESS_NONE) \
+	X("GET", "/menu/stores", page_show_menu_stores, ACCESS_NONE) \
+	X("GET", "/article", page_show_article, ACCESS_NONE) \
+	X("POST", "/cart", page_change_cart, ACCESS_NONE) \
 	X("GET", "/appointments", page_show_appointments, ACCESS_ACCOUNT) \
 	X("POST", "/appointments/cancel", page_cancel_appointment, ACCESS_ACCOUNT) \
 	X("GET", "/book", page_show_offer, ACCESS_ACCOUNT) \
@@ -47,7 +51,6 @@ struct page_route {
 	X("GET", "/top-up", page_show_offers, ACCESS_ACCOUNT) \
 	X("POST", "/top-up", page_quote_top_up, ACCESS_ACCOUNT) \
 	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
-	X("GET", "/pay.js", page_send_script, ACCESS_ACCOUNT) \
 	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
 	X("GET", "/refund", page_show_refund, ACCESS_ACCOUNT) \
 	X("POST", "/refund", page_refund, ACCESS_ACCOUNT) \

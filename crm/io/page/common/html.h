@@ -5,6 +5,7 @@
 #include "crm/io/page/common/request.h"
 
 enum html_icon {
+	ICON_BACK,
 	ICON_BAG,
 	ICON_BELL,
 	ICON_BOLT,
@@ -13,8 +14,10 @@ enum html_icon {
 	ICON_CARD,
 	ICON_CHAT,
 	ICON_CHECK,
+	ICON_CLOCK,
 	ICON_COUPON,
 	ICON_CROWN,
+	ICON_CUP,
 	ICON_LABEL,
 	ICON_LOCK,
 	ICON_USER,
@@ -34,6 +37,9 @@ void html(struct page_request *r, const char *format, ...) __attribute__((format
 /* A further argument in a link's query. */
 void html_argument(struct page_request *r, const char *name, const char *value);
 
+/* The value of an argument whose name is written already. */
+void html_query_value(struct page_request *r, const char *value);
+
 void html_icon(struct page_request *r, enum html_icon icon);
 
 /* An icon on a coloured ground. `class` is "", "hot" or "used". */
@@ -49,6 +55,10 @@ void html_empty(struct page_request *r, enum html_icon icon, const char *text);
 /* A section that reports a success. */
 void html_result(struct page_request *r, const char *text);
 
+/* Begin a section that shows so many fen in large figures, below an icon and a heading. That may be NULL. */
+void html_begin_result(struct page_request *r, enum html_icon icon, const char *heading,
+		       json_int_t fen);
+
 /* A link to the first page, unless the page has tabs. */
 void html_back(struct page_request *r);
 
@@ -57,6 +67,9 @@ void html_figure(struct page_request *r, const char *text);
 
 /* The headline of sign-in and registration. The page gets the chain's colour, logo and name. */
 void html_hero(struct page_request *r);
+
+/* The hidden field that each posted form needs. */
+void html_csrf(struct page_request *r);
 
 /* Begin a form that is posted to this path, with its CSRF token. */
 void html_begin_form(struct page_request *r, const char *path);

@@ -28,16 +28,21 @@ enum page_access {
 	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
+struct page_request;
+
 /* What a handler may choose of its page's frame. */
 struct page_frame {
 	bool is_tinted; /* the top has the chain's colour */
 	bool has_brand; /* the heading is the chain's logo and name, instead of the title */
 	bool is_refusal; /* the error is all that the page has to say */
 	bool has_button_bar; /* instead of the tabs */
+	bool is_ordering; /* it gets the style and the script of online orders, and guests get the tabs */
+	void (*add_header)(struct page_request *r); /* or NULL: writes the header of a white page */
 	const char *link, *link_text; /* borrowed: the header's link; NULL for the other language */
+	bool is_refreshed; /* this and the next two are set by page_refresh_from() */
+	unsigned refresh_s;
+	char refresh_path[64];
 };
-
-struct page_request;
 
 typedef void page_handler(struct page_request *r);
 /* The result or answer is borrowed for the call. */
@@ -58,6 +63,7 @@ struct page_request {
 	bool has_entered_code; /* the cookie was made for a session, which may have ended */
 	enum page_access access;
 	bool has_renewals; /* with ACCESS_NUMBER: some member of the chain has subscribed */
+	bool has_ordering; /* with a session: some store takes online orders */
 	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
 	bool has_wechat_link; /* WeChat signs in to `account` */
 	bool is_by_wechat; /* the session has not shown that it has `phone` (MC9) */
@@ -67,7 +73,7 @@ struct page_request {
 	struct page_frame frame;
 	const char *error; /* static: what the member has to correct; or NULL */
 	int status; /* of the response, if there is an error */
-	bool has_script; /* the page loads a script of ours */
+	bool has_script; /* the page loads page.js, and may load another script of ours */
 
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */
@@ -79,6 +85,13 @@ struct page_request {
 	/* Of offers.c. */
 	json_t *offer_reader; /* owned, or NULL */
 	page_handler *on_offers;
+
+	/* Of menu.c and cart.c. Each pointer is owned, or NULL. */
+	json_t *menu_facts;
+	struct menu *menu;
+	struct menu_cart *cart;
+	bool has_loaded_cart;
+	page_handler *on_menu;
 
 	/* Of promises.c. */
 	json_t *promises; /* owned, or NULL */
@@ -200,6 +213,13 @@ bool page_note_opt_out(struct page_request *r, const char *contact, const char *
 bool page_lift_opt_outs(struct page_request *r, const char *class);
 
 /* ---- ends ---- */
+
+/* Let the page to come refresh itself after so many seconds, and when the member returns to it. The script keeps what is
+ * shown until a fetch succeeds. The refreshing ends with a page that does not call this. It has no effect in a POST. */
+void page_refresh(struct page_request *r, unsigned seconds);
+
+/* The same, but the timer fetches this path, which is copied. With 0 seconds there is no timer. */
+void page_refresh_from(struct page_request *r, unsigned seconds, const char *path);
 
 /* Respond with `html` under this heading. */
 void page_reply(struct page_request *r, const char *title);
