@@ -17,6 +17,7 @@ CREATE TABLE crm.online_order (
 	browser bytea,                 -- these two are keyed hashes, and are erased once the order is sold, or an hour old
 	address bytea,
 	cancel_reason text,            -- the customer wants it cancelled
+	paid_at timestamptz,           -- when a query has found its wallet's payment paid
 	ask_at timestamptz,            -- when its host gets the next request about it; null: it has ended
 
 	-- The rest is as the host has reported it, or as the books have it.

@@ -337,7 +337,9 @@ BEGIN
 	WHERE number = p.number
 	RETURNING * INTO p;
 	IF p.is_link AND p.state <> 'created' THEN -- its host waits for a request
-		UPDATE crm.online_order SET ask_at = at WHERE number = p.order_no AND state IN ('sending', 'unpaid');
+		UPDATE crm.online_order
+		SET ask_at = at, paid_at = CASE p.state WHEN 'paid' THEN at END
+		WHERE number = p.order_no AND node = p.node AND state IN ('sending', 'unpaid');
 	END IF;
 	RETURN crm.store_payment_row(p);
 END

@@ -105,6 +105,77 @@ BEGIN
 END
 $$;
 
+-- Returns what the page needs to offer times in a store. Times are minutes since 1970:
+--   now, today   the present minute, and the store's calendar day since 1970
+--   midnights    when today and each of the next 31 days begin
+--   full         the quarters of an hour since 1970 that have no room for another order, as keys
+--   is_paused    for today's orders
+CREATE OR REPLACE FUNCTION crm.pickup_days(of_store text, at timestamptz) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT jsonb_build_object(
+		'now', extract(epoch FROM at)::bigint / 60,
+		'today', today - date '1970-01-01',
+		'midnights', ARRAY(
+			SELECT extract(epoch FROM (today + n)::timestamp AT TIME ZONE s.time_zone)::bigint / 60
+			FROM generate_series(0, 31) n
+		),
+		'full', (
+			SELECT jsonb_object_agg(quarter, true)
+			FROM (
+				SELECT floor(extract(epoch FROM pickup_at) / 900)::bigint AS quarter
+				FROM crm.online_order
+				WHERE node = s.node AND pickup_at > at AND txn IS NOT NULL AND state <> 'cancelled'
+				GROUP BY 1
+				HAVING count(*) >= s.orders_per_quarter
+			) q
+		),
+		'is_paused', (SELECT is_paused FROM crm.board WHERE node = s.node)
+	)
+	FROM book.ordering_stores(of_store) s
+	CROSS JOIN LATERAL (SELECT (at AT TIME ZONE s.time_zone)::date) t(today)
+$$;
+
+-- Returns a time on a store's clock, with its date unless that is today's; or null.
+CREATE OR REPLACE FUNCTION crm.store_time_text(t timestamptz, zone text, at timestamptz) RETURNS text
+LANGUAGE sql STABLE AS $$
+	SELECT to_char(t AT TIME ZONE zone, CASE
+		WHEN (t AT TIME ZONE zone)::date = (at AT TIME ZONE zone)::date THEN 'HH24:MI'
+		ELSE 'FMMM/FMDD HH24:MI'
+	END)
+$$;
+
+-- Returns an order as its customer sees it. `waited_s` counts from its confirmation or its payment, and `due_s` until
+-- the store must start it. Its payment can be made for `open_s` more seconds.
+CREATE OR REPLACE FUNCTION crm.shown_order(o crm.online_order, at timestamptz) RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+	SELECT jsonb_build_object(
+		'number', o.number, 'store', o.store, 'store_names', s.names, 'state', o.state, 'reason', o.reason,
+		'lines', o.lines, 'note', o.note, 'wallet', coalesce(o.wallet, p.gateway), 'is_gift', o.is_gift,
+		'is_later', o.is_later, 'is_members', o.account IS NOT NULL,
+		'is_cancelling', o.cancel_reason IS NOT NULL AND o.state IN ('sending', 'unpaid', 'placed'),
+		'is_too_late', o.cancel_reason = 'customer' AND o.state IN ('preparing', 'ready'),
+		'pickup_no', 'W' || to_char(o.pickup_no, 'FM999999000'), 'shelf', o.shelf, 'payable', o.payable,
+		'refunded', o.refunded, 'points_used', o.points_used, 'points_earned', o.points_earned,
+		'created_at', crm.store_time_text(o.created_at, s.time_zone, at),
+		'pickup_at', crm.store_time_text(o.pickup_at, s.time_zone, at),
+		'sold_at', crm.store_time_text(o.sold_at, s.time_zone, at),
+		'started_at', crm.store_time_text(o.started_at, s.time_zone, at),
+		'ready_at', crm.store_time_text(o.ready_at, s.time_zone, at),
+		'ended_at', crm.store_time_text(o.ended_at, s.time_zone, at),
+		'waited_s', extract(epoch FROM at - greatest(o.created_at, o.paid_at))::bigint,
+		'due_s', extract(epoch FROM o.due_at - at)::bigint,
+		'payment', CASE WHEN p.number IS NOT NULL THEN jsonb_build_object(
+			'number', p.number, 'merchant', p.merchant, 'amount', p.amount,
+			'state', CASE WHEN p.voided_at IS NULL THEN p.state END,
+			'open_s', floor(extract(epoch FROM p.pay_by - at))::bigint,
+			'is_paid', p.state IN ('paid', 'credited', 'refunding', 'refunded'),
+			'is_refunded', p.amount <= (
+				SELECT sum(amount) FROM crm.refund WHERE payment = p.number AND state = 'refunded'
+			)
+		) END
+	)
+	FROM book.ordering_stores(o.store) s, crm.payment_of_order(o) p
+$$;
+
 -- Notes that the customer wants the order cancelled, if that is still possible. Locks the order.
 CREATE OR REPLACE FUNCTION crm.ask_to_cancel_order(its_number text, at timestamptz) RETURNS void LANGUAGE sql AS $$
 	UPDATE crm.online_order

@@ -44,6 +44,14 @@ struct page_route {
 	X("GET", "/menu/stores", page_show_menu_stores, ACCESS_NONE) \
 	X("GET", "/article", page_show_article, ACCESS_NONE) \
 	X("POST", "/cart", page_change_cart, ACCESS_NONE) \
+	X("GET", "/checkout", page_show_checkout, ACCESS_NONE) \
+	X("POST", "/checkout", page_place_order, ACCESS_ACCOUNT) \
+	X("POST", "/checkout/guest", page_place_order, ACCESS_NONE) \
+	X("GET", "/orders", page_show_orders, ACCESS_NONE) \
+	X("GET", "/order", page_show_order, ACCESS_NONE) \
+	X("POST", "/order/pay", page_pay_order, ACCESS_NONE) \
+	X("POST", "/order/cancel", page_cancel_order, ACCESS_NONE) \
+	X("POST", "/order/again", page_order_again, ACCESS_NONE) \
 	X("GET", "/appointments", page_show_appointments, ACCESS_ACCOUNT) \
 	X("POST", "/appointments/cancel", page_cancel_appointment, ACCESS_ACCOUNT) \
 	X("GET", "/book", page_show_offer, ACCESS_ACCOUNT) \

@@ -172,14 +172,74 @@ void page_show_pass(struct page_request *r)
 	offers_load(r, read_account);
 }
 
-/* ---- turning it on; r->text is the attempt's row in crm.sign_in (CR17) ---- */
+/* ---- proving; r->text is the attempt's row in crm.sign_in (CR17) ---- */
 
-static void refuse_locked(struct page_request *r)
+static void on_uncounted(struct page_request *r, const PGresult *rows)
 {
-	page_set_error(r, 429, "输错次数过多，请一天后再试，或到门店咨询。",
-		       "There were too many mistakes. Try again in a day, or ask in a store.");
-	page_show_pass(r);
+	(void)rows;
+	if (r->proof != NULL)
+		r->on_answer(r, r->proof);
+	else
+		page_fail(r, "HQ has not compared the PIN");
 }
+
+static void on_compared(void *ctx, const struct http_result *result)
+{
+	struct page_request *r = ctx;
+
+	json_decref(r->proof);
+	r->proof = result->status == 200 ? json_loadb(result->body, result->len, 0, NULL) : NULL;
+	if (has_result(r->proof, "pin_wrong"))
+		r->on_answer(r, r->proof);
+	else
+		page_query(r, "DELETE FROM crm.sign_in WHERE id = $1", 1,
+			   (const char *const[]){ r->text }, on_uncounted);
+}
+
+static void on_counted(struct page_request *r, const PGresult *rows)
+{
+	if (pg_null(rows, 0, 0)) {
+		json_decref(r->proof);
+		r->proof = json_pack("{s:s}", "result", "pin_locked");
+		r->on_answer(r, r->proof);
+		return;
+	}
+	snprintf(r->text, sizeof(r->text), "%s", pg_text(rows, 0, 0));
+	hq_client_call(r->d, "POST", r->proof_path, json_incref(r->proof), on_compared, r);
+}
+
+/* As pass_prove(), but only by the PIN. */
+static bool prove_by_pin(struct page_request *r, const char *path, json_t *body,
+			 page_answer_handler *next)
+{
+	char pin[PIN_MAX + 1];
+	bool has_pin = page_field(r, "pin", pin, sizeof(pin)) &&
+		       page_is_digits(pin, PIN_MIN, PIN_MAX);
+
+	if (has_pin)
+		(void)json_object_update_new(body, json_pack("{s:s, s:s}", "account", r->account,
+							     "pin", pin));
+	sodium_memzero(pin, sizeof(pin));
+	r->proof = body;
+	r->proof_path = path;
+	r->on_answer = next;
+	if (has_pin)
+		page_query(r, "SELECT crm.begin_proof($1, $2)", 2,
+			   (const char *const[]){ page_number_hash(r).text, r->now }, on_counted);
+	return has_pin;
+}
+
+bool pass_prove(struct page_request *r, const char *path, json_t *body, page_answer_handler *next)
+{
+	if (!page_has(r, "pin", "") || read_pass(r) == NULL)
+		return prove_by_pin(r, path, body, next);
+	(void)json_object_update_new(body, json_pack("{s:s, s:s}", "account", r->account, "pass",
+						     read_pass(r)));
+	page_call_hq(r, "POST", path, body, next);
+	return true;
+}
+
+/* ---- turning it on ---- */
 
 static bool keep_pass(struct page_request *r, const json_t *answer)
 {
@@ -189,58 +249,25 @@ static bool keep_pass(struct page_request *r, const json_t *answer)
 	return has_result(answer, "ok");
 }
 
-static void on_uncounted(struct page_request *r, const PGresult *rows)
+static void on_pass(struct page_request *r, json_t *answer)
 {
-	(void)rows;
-	if (keep_pass(r, r->kept)) {
-		page_redirect(r, "/");
-	} else if (has_result(r->kept, "pin_locked")) {
-		refuse_locked(r);
-	} else if (r->kept != NULL) { /* that page explains a block or a missing PIN */
-		page_redirect(r, "/pass");
-	} else {
-		page_fail(r, "HQ has not compared the PIN");
-	}
-}
-
-static void on_compared(void *ctx, const struct http_result *result)
-{
-	struct page_request *r = ctx;
-
-	json_decref(r->kept);
-	r->kept = result->status == 200 ? json_loadb(result->body, result->len, 0, NULL) : NULL;
-	if (!has_result(r->kept, "pin_wrong")) {
-		page_query(r, "DELETE FROM crm.sign_in WHERE id = $1", 1,
-			   (const char *const[]){ r->text }, on_uncounted);
-		return;
-	}
-	page_set_error(r, 400, "支付密码不正确。输错 5 次将锁定一天。",
-		       "This is not your PIN. Five mistakes lock this page for a day.");
-	page_show_pass(r);
-}
-
-static void on_counted(struct page_request *r, const PGresult *rows)
-{
-	if (pg_null(rows, 0, 0)) {
-		refuse_locked(r);
-		return;
-	}
-	snprintf(r->text, sizeof(r->text), "%s", pg_text(rows, 0, 0));
-	hq_client_call(r->d, "POST", "/v1/crm/passes", json_incref(r->kept), on_compared, r);
+	if (has_result(answer, "pin_locked"))
+		page_set_error(
+			r, 429, "输错次数过多，请一天后再试，或到门店咨询。",
+			"There were too many mistakes. Try again in a day, or ask in a store.");
+	else if (has_result(answer, "pin_wrong"))
+		page_set_error(r, 400, "支付密码不正确。输错 5 次将锁定一天。",
+			       "This is not your PIN. Five mistakes lock this page for a day.");
+	if (r->error != NULL)
+		page_show_pass(r);
+	else /* that page explains a block or a missing PIN */
+		page_redirect(r, keep_pass(r, answer) ? "/" : "/pass");
 }
 
 void page_get_pass(struct page_request *r)
 {
-	char pin[PIN_MAX + 1];
-
-	if (page_field(r, "pin", pin, sizeof(pin)) && page_is_digits(pin, PIN_MIN, PIN_MAX))
-		r->kept = json_pack("{s:s, s:s}", "account", r->account, "pin", pin);
-	sodium_memzero(pin, sizeof(pin));
-	if (r->kept != NULL) {
-		page_query(r, "SELECT crm.begin_proof($1, $2)", 2,
-			   (const char *const[]){ page_number_hash(r).text, r->now }, on_counted);
+	if (prove_by_pin(r, "/v1/crm/passes", json_object(), on_pass))
 		return;
-	}
 	page_set_error(r, 400, "支付密码须为 4 至 12 位数字。",
 		       "The PIN must have 4 to 12 digits.");
 	page_show_pass(r);

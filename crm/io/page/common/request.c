@@ -24,6 +24,8 @@
 #define STORE_CALLS_BURST 60
 #define WECHAT_CALLS_PER_S 100 /* one network gets 2 */
 #define WECHAT_CALLS_BURST 60
+#define QUOTES_PER_S 5 /* of one address, which may be a mall's Wi-Fi */
+#define QUOTES_BURST 200
 #define FAILURE_LOG_US UINT64_C(10000000)
 
 struct page_hash page_hash(const char *purpose, const char *text)
@@ -235,6 +237,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	json_decref(r->offer_reader);
 	json_decref(r->member_code);
 	json_decref(r->promises);
+	json_decref(r->proof);
 	json_decref(r->menu_facts);
 	free(r->menu);
 	free(r->cart);
@@ -384,6 +387,17 @@ bool page_admit_store_call(struct page_request *r)
 		return true;
 	page_fail(r, "too many calls to ONLINE");
 	return false;
+}
+
+bool page_admit_quote(const struct page_request *r)
+{
+	static uint64_t by_address[1 << 16];
+	char digits[5], range[HTTP_ADDRESS_BYTES];
+
+	snprintf(digits, sizeof(digits), "%.4s",
+		 contact_key_hash("calls", page_client_range(r, HTTP_RANGE_ADDRESS, range)).hex);
+	return take_call(&by_address[strtoul(digits, NULL, 16)], 1000000 / QUOTES_PER_S,
+			 QUOTES_BURST);
 }
 
 bool page_admit_wechat_call(const struct page_request *r)

@@ -82,6 +82,10 @@ struct page_request {
 	unsigned n_tries;
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
 
+	/* Of pass.c. */
+	json_t *proof; /* owned, or NULL: the call to HQ, and later its answer */
+	const char *proof_path;
+
 	/* Of offers.c. */
 	json_t *offer_reader; /* owned, or NULL */
 	page_handler *on_offers;
@@ -195,6 +199,9 @@ void page_call_member(struct page_request *r, const char *method, const char *re
 /* Count a call to ONLINE that is about to be made. Pages share the lane with the worker that credits payments, so their
  * calls are limited, in all and for each phone number. False: the request has ended. */
 bool page_admit_store_call(struct page_request *r);
+
+/* Count a quote of an online order, which a store's host must price. False: this address has asked for too many. */
+bool page_admit_quote(const struct page_request *r);
 
 /* Count a call to WeChat for a browser without a session. WeChat limits the chain's calls, and payments need them too.
  * False: there were too many, in all or from this network. */

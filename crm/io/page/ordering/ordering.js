@@ -23,10 +23,10 @@ function showError(page) {
   else find('main').prepend(alert)
 }
 
-/* Keeps what the customer has typed or chosen, and the focus. */
+/* Keeps what the customer has typed, and the focus. A refused checkout is a whole page too. */
 function swap({ page, isOk, url }) {
-  if (!isOk) return showError(page)
-  if (url.pathname !== location.pathname) return location.assign(url)
+  if (!isOk && !find('[name=nonce]', page)) return showError(page)
+  if (url.pathname !== location.pathname.replace('/guest', '')) return location.assign(url)
   closeSheet()
   const nameOf = element => element.getAttribute('aria-label') ?? element.getAttribute('href')
   const focused = nameOf(document.activeElement)
@@ -34,9 +34,8 @@ function swap({ page, isOk, url }) {
   const fields = 'main input:not([type=hidden]), main textarea, main select'
   for (const field of findAll(fields, page)) {
     const isChoice = ['radio', 'checkbox'].includes(field.type)
-    const old = findAll(fields).find(one => one.name === field.name && (!isChoice || one.value === field.value))
-    if (old && isChoice) field.checked = old.checked && !field.disabled
-    else if (old) field.value = old.value
+    const old = findAll(fields).find(one => one.name === field.name)
+    if (old && !isChoice) field.value = old.value
   }
   for (const part of ['header', 'main']) find(part).replaceWith(find(part, page))
   find('.kinds')?.scrollTo(0, kindsTop)
@@ -96,6 +95,10 @@ function showCategory(answer) {
   scrollTo(0, Math.min(scrollY, find('main').offsetTop))
 }
 
+function onChange({ target }) {
+  if (target.dataset.href) follow(new Event('change'), target.dataset, swap)
+}
+
 function onClick(event) {
   const { target } = event
   const link = target.closest('a')
@@ -107,6 +110,7 @@ function onClick(event) {
     closeSheet()
   } else if (link?.matches('.menu [href^="/article"]')) follow(event, link, openSheet)
   else if (link?.matches('.menu [href^="/menu"], .store .switch a')) follow(event, link, showCategory)
+  else if (link?.matches('.requote')) follow(event, link, swap)
   else if (link?.matches('.cart')) {
     event.preventDefault()
     enqueue(() => location.assign(link.href))
@@ -131,6 +135,7 @@ function onSubmit(event) {
 if (window.HTMLDialogElement && window.SubmitEvent) {
   document.addEventListener('click', onClick)
   document.addEventListener('submit', onSubmit)
+  document.addEventListener('change', onChange)
   document.addEventListener('input', ({ target }) => target.form && showPrice(target.form))
   findAll('form').forEach(showPrice)
 }

@@ -22,14 +22,18 @@ static bool is_openid(const char *text)
 	       text[strspn(text, OPENID_CHARACTERS)] == '\0';
 }
 
-bool wallet_needs_phone(const struct page_request *r, const char *name)
+static bool is_desktop(const struct page_request *r)
 {
 	const char *agent = http_header(r->req, "User-Agent");
 
-	return strcmp(name, "wechat") == 0 && agent != NULL && !page_is_in_wechat(r) &&
-	       strstr(agent, "Mobile") == NULL &&
+	return agent != NULL && !page_is_in_wechat(r) && strstr(agent, "Mobile") == NULL &&
 	       (strstr(agent, "Windows NT") != NULL || strstr(agent, "Macintosh") != NULL ||
-		strstr(agent, "X11") != NULL) &&
+		strstr(agent, "X11") != NULL);
+}
+
+bool wallet_needs_phone(const struct page_request *r, const char *name)
+{
+	return strcmp(name, "wechat") == 0 && is_desktop(r) &&
 	       gateway_client_find(r->d, name) != NULL;
 }
 
@@ -39,22 +43,19 @@ void wallet_add_phone_hint(struct page_request *r)
 		html(r, "<p><small>%s</small></p>", tr(r, USE_PHONE_ZH, USE_PHONE_EN));
 }
 
-/* A gateway that this browser can use. WeChat opens neither Alipay nor its own H5 payment. */
-static const struct gateway *find_gateway(const struct page_request *r, const char *name)
+/* WeChat opens neither Alipay nor its own H5 payment. */
+bool wallet_suits_browser(const struct page_request *r, const char *name)
 {
-	const struct gateway *g = gateway_client_find(r->d, name);
-
-	if (g == NULL || gateway_probe_failure(g) != NULL || wallet_needs_phone(r, name))
-		return NULL;
-	if (page_is_in_wechat(r) &&
-	    (strcmp(name, "wechat") != 0 || !is_openid(http_cookie(r->req, "payer"))))
-		return NULL;
-	return g;
+	if (strcmp(name, "wechat") != 0)
+		return !page_is_in_wechat(r);
+	return page_is_in_wechat(r) ? is_openid(http_cookie(r->req, "payer")) : !is_desktop(r);
 }
 
 bool wallet_is_usable(const struct page_request *r, const char *name)
 {
-	return find_gateway(r, name) != NULL;
+	const struct gateway *g = gateway_client_find(r->d, name);
+
+	return g != NULL && gateway_probe_failure(g) == NULL && wallet_suits_browser(r, name);
 }
 
 void wallet_refuse(struct page_request *r)
@@ -110,7 +111,7 @@ bool wallet_asks_for_payer(struct page_request *r, const char *path)
 	char *url;
 
 	if (!page_is_in_wechat(r) || is_openid(http_cookie(r->req, "payer")) ||
-	    gateway_client_find(r->d, "wechat") == NULL)
+	    (gateway_client_find(r->d, "wechat") == NULL && strcmp(path, "/checkout") != 0))
 		return false;
 	if (http_has_query(r->req, "state")) {
 		profile_read_openid(r, on_payer);
@@ -195,12 +196,15 @@ void wallet_open(struct page_request *r, const struct gateway *g, const struct w
 {
 	const char *public_url = config_string(r->d->config, "crm", "public_url");
 	char address[HTTP_ADDRESS_BYTES],
-		*notify = provider_format("%s" CALLBACK_PATH "%s", public_url, g->name);
+		*notify = provider_format("%s" CALLBACK_PATH "%s%s%s", public_url, g->name,
+					  order->store != NULL ? "/" : "",
+					  order->store != NULL ? g->merchant : "");
 	struct gateway_stamp stamp = gateway_client_stamp();
 	struct opening *o = xmalloc(sizeof(*o));
 	struct gateway_order sent = {
 		.number = order->number,
 		.amount = order->amount,
+		.store = order->store,
 		.subject = order->subject,
 		.attachment = order->attachment,
 		.notify_url = notify,

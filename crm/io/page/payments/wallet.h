@@ -12,10 +12,14 @@ struct wallet_order {
 	const char *attachment; /* callbacks return it */
 	const char *
 		result_path; /* of our page to which the browser returns, whether it has paid or not */
+	const char *store; /* the code of the store whose payment it is; NULL: the chain's own */
 	int open_s; /* how long the order can be paid */
 };
 
-/* Whether the request's browser can pay at the gateway "wechat" or "alipay". */
+/* Whether the request's browser can open the wallet "wechat" or "alipay", whoever the merchant is. */
+bool wallet_suits_browser(const struct page_request *r, const char *gateway);
+
+/* Whether the request's browser can pay the chain's own merchant at that gateway. */
 bool wallet_is_usable(const struct page_request *r, const char *gateway);
 
 /* The name of the first gateway that it can use, or else "alipay". */
