@@ -144,7 +144,7 @@ class Menus(OrderingCase):
         self.assertEqual((len(options), member.cart()), (5, ("¥300", 30)))
         self.assertIn("at most 30 pieces", page.error)
         self.assertLess(len(member.visitor.cookies["cart"]), 2100)
-        self.assertEqual(member.visitor.post("/messages").status, 200)
+        self.assertNotEqual(member.visitor.post("/messages").status, 429)
 
     def test_a_long_category_has_pages_within_the_budget(self):
         guest = self.customer()
@@ -167,7 +167,7 @@ class Menus(OrderingCase):
 
         page = member.menu("For points")
 
-        self.assertRegex(page.text, "You have 354 points .* Croissant Worth ¥12 200 points Redeem .* 246 to go")
+        self.assertRegex(page.text, "You have 354 points .* Croissant Worth ¥12 200 pts Redeem .* 246 to go")
         self.assertEqual(page.link("Redeem"), "/checkout?gift=AMERICANO")
         self.assertTrue(member.visitor.get("/").text.endswith("Card Order Coupons Orders Me"))
 

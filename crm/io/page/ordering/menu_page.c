@@ -127,7 +127,7 @@ static void add_gift(struct page_request *r, const struct menu_article *a)
 	add_notice_tag(r, a->row);
 	html(r, "</b><small>%s %s</small><span class=row><b class=price>%s<i>%s</i></b>",
 	     tr(r, "价值", "Worth"), menu_price(a->price).text, number_of(a->row->points).text,
-	     tr(r, "分", " points"));
+	     tr(r, "分", " pts"));
 	if (a->left == 0) {
 		html(r, "<small>%s</small>", tr(r, "已售罄", "Sold out"));
 	} else if (lacking > 0) {
@@ -219,7 +219,7 @@ static void add_cart_bar(struct page_request *r)
 	html_figure(r, menu_price(r->cart->amount).text);
 	html(r,
 	     tr(r, "</b><small>%s 件 · 优惠在结算时扣除</small>",
-		"</b><small>%s in your bag, before discounts</small>"),
+		"</b><small>%s in your bag</small>"),
 	     number_of(r->cart->pieces).text);
 	html(r, "</span><span class=pill>%s</span></a>", tr(r, "去结算", "Check out"));
 }
