@@ -327,6 +327,21 @@ class Forms(ArticlesCase):
         self.page.speak("zh")
         self.save()
 
+    def test_articles_are_offered_online_together_and_one_gets_hours_of_notice(self):
+        self.begin("sku,name,category,price_yuan\n1,拿铁,咖啡,24\n2,蛋糕,烘焙,198\n3,定制,烘焙,\n")
+        for name in ("拿铁", "蛋糕", "定制"):
+            self.page.click(f"选择 {name}", "input")
+        self.page.click("加入线上点单")
+        self.assertEqual(len(self.confirm()), 2)
+
+        self.edit("蛋糕")
+        self.page.type("需提前预订（小时）", "24")
+        self.page.look("article-online")
+        self.page.speak("zh")
+
+        self.assertRegex(" ".join(self.save()), "提前预订小时数.*24")
+        self.assertEqual(self.page.texts(".article-cell small"), ["咖啡 · 线上点单", "烘焙 · 线上点单", "烘焙"])
+
     def test_a_category_keeps_its_name_without_the_article_that_had_it(self):
         self.begin("sku,name,category,price_yuan,category_name\n1,拿铁,C1,24,咖啡\n2,美式,C1,18,\n")
         self.page.click("选择 拿铁", "input")

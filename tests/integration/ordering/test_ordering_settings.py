@@ -11,6 +11,8 @@ from restore_case import REASON, RestoreCase
 
 @pytest.mark.extended
 class Settings(OrderingCase):
+    catalog = CATALOG.replace("yes", "")
+
     @classmethod
     def start_ordering(cls, store):
         """The test does that."""
@@ -21,13 +23,12 @@ class Settings(OrderingCase):
         return answer["error"]["message"]["en"] if "error" in answer else None
 
     def sent(self):
-        """The settings that the host has applied."""
+        """The settings that HQ has sent last, once the host has applied them."""
         self.chain.wait_at_rest()
         return json.loads(self.chain.sql("SELECT coalesce(announced_ordering, 'null') FROM trib.incarnation"
                                          " JOIN trib.store USING (store) WHERE code = '0101'")[0][0])
 
     def test_a_store_is_switched_on_once_it_lacks_nothing_and_gets_each_change(self):
-        self.publish_catalog(CATALOG.replace("yes", ""))
         self.chain.tribctl("store", "enroll", "0190", "--region", "1", "--reason", "a test")
         self.assertEqual(self.call("GET", "/v1/ordering")[1]["items"][0], {
             "store": "0101", "is_on": False, "prepare_min": 10, "orders_per_quarter": 20, "hours": None,
@@ -46,7 +47,7 @@ class Settings(OrderingCase):
         self.assertEqual(self.sent(), {"hours": ALWAYS, "prepare_min": 10, "orders_per_quarter": 20, "daily_limit": -1})
         self.change_store("0101", "ordering", prepare_min=15)
         self.change_store("0101", "settings", hours=[420, 1320] * 7)
-        self.chain.set_quota("online_orders", 500)
+        self.chain.tribctl("quota", "set", "online_orders", "5.00", "--store", "0101", *REASON)
         wait_until(lambda: self.sent() == {"hours": [420, 1320] * 7, "prepare_min": 15, "orders_per_quarter": 20,
                                            "daily_limit": 500})
         self.change_store("0101", "settings", hours=[])
