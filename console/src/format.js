@@ -60,3 +60,6 @@ const WEEKDAYS = {
 /* 270 → 04:30 */
 export const timeOfDay = minutes =>
   [Math.floor(minutes / 60), minutes % 60].map(n => String(n).padStart(2, '0')).join(':')
+
+/* An online order's number for the handover: 18 → "W018". */
+export const pickupNumber = no => 'W' + String(no).padStart(3, '0')

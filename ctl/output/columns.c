@@ -638,6 +638,8 @@ static const struct {
 	{ "sales.average_order", "AVERAGE ORDER", "客单价", 3, MONEY },
 	{ "sales.check_ins", "CHECK-INS", "其中签到", 1, OTHER },
 	{ "sales.walk_in_orders", "WALK-IN ORDERS", "其中散客订单数", 4, OTHER },
+	{ "sales.online_orders", "ONLINE ORDERS", "其中线上订单数", 4, OTHER },
+	{ "sales.online_net", "ONLINE NET", "其中线上点单", 1, MONEY },
 	{ "sales.walk_in_net", "WALK-IN NET", "其中散客", 1, MONEY },
 	{ "sales.previous", "PREVIOUS PERIOD", "上期销售额", 4, MONEY },
 	{ "sales.change_percent", "CHANGE %", "增减（%）", 1, OTHER },

@@ -240,6 +240,13 @@ LANGUAGE sql STABLE AS $$
 			AND (NOT r.is_previous OR r.until_minute IS NULL)
 			AND EXISTS (SELECT FROM trib.report_sum WHERE topic = 'walk_ins')
 	),
+	online AS (
+		SELECT key, item, jsonb_build_object('online_orders', n1, 'online_net', n2 - n3 - n4) AS figures
+		FROM trib.report_groups(r, 'online_orders', false)
+		WHERE r.grouped_by NOT IN ('hour', 'tender', 'cashier', 'category', 'sku')
+			AND (NOT r.is_previous OR r.until_minute IS NULL)
+			AND EXISTS (SELECT FROM trib.report_sum WHERE topic = 'online_orders')
+	),
 	received AS (
 		SELECT key, CASE r.grouped_by WHEN 'tender' THEN item ELSE '' END AS item,
 			jsonb_build_object('received', coalesce(sum(n2 - n4) FILTER (WHERE item <> 'stored_value'), 0))
@@ -274,10 +281,12 @@ LANGUAGE sql STABLE AS $$
 		|| jsonb_strip_nulls(jsonb_build_object('qty_unit', (
 			SELECT min(a.unit) FROM trib.article a WHERE r.grouped_by = 'sku' AND a.sku = item
 		)))
-		|| coalesce(w.figures, '{}') || coalesce(p.figures, '{}') || coalesce(m.figures, '{}')
+		|| coalesce(w.figures, '{}') || coalesce(o.figures, '{}') || coalesce(p.figures, '{}')
+		|| coalesce(m.figures, '{}')
 	FROM sold s
 	FULL JOIN received p USING (key, item)
 	LEFT JOIN walk_ins w USING (key, item)
+	LEFT JOIN online o USING (key, item)
 	LEFT JOIN margins m USING (key, item)
 	CROSS JOIN LATERAL (
 		SELECT coalesce(s.orders, 0), coalesce(s.gross - s.discounts, 0), coalesce(s.refunds, 0),

@@ -213,8 +213,15 @@ components:
 
     Settlement:
       type: object
-      required: [period, state, as_of, closed, blockers, coverage, stores, entities, cells]
+      required: [period, state, as_of, closed, blockers, coverage, stores, entities, cells, prepaid]
       properties:
+        prepaid:
+          type: array
+          description: Each store's online orders that were paid by the month's end, but are due after it, less refunds.
+          items:
+            type: object
+            required: [store, amount]
+            properties: {store: {type: string}, amount: {type: integer}}
         period: {type: string}
         state: {type: string, enum: [open, closing, closed]}
         as_of: {type: string, format: date-time, description: 'Of a closed month: when it was closed.'}

@@ -291,6 +291,8 @@ components:
             The part of `orders` without a member. Only once the chain has walk-in sales, and not by tender, cashier,
             category or SKU.
         walk_in_net: {type: integer, description: Likewise of `net`.}
+        online_orders: {type: integer, description: 'As `walk_in_orders`, but the part that was ordered online.'}
+        online_net: {type: integer, description: Likewise of `net`.}
         qty_unit: {type: string, description: 'By SKU, if the article has a unit.'}
         qty: {type: integer, description: 'By category or SKU: thousandths, less returns.'}
 
@@ -356,6 +358,8 @@ components:
                   The part of `orders` without a member. Only once the chain has walk-in sales, and not by tender,
                   cashier, category or SKU.
               walk_in_net: {type: integer, description: Likewise of `net`.}
+              online_orders: {type: integer, description: 'As `walk_in_orders`, but the part that was ordered online.'}
+              online_net: {type: integer, description: Likewise of `net`.}
               qty_unit: {type: string, description: 'By SKU, if the article has a unit.'}
               qty: {type: integer, description: 'By category or SKU: thousandths, less returns.'}
               previous: {oneOf: [{$ref: '#/components/schemas/SalesFigures'}, {type: 'null'}]}

@@ -218,6 +218,8 @@ components:
           description: Of the order, also in its cancellation.
         is_cancellation: {type: boolean}
         walk_in: {const: true, description: 'Only in a walk-in sale, its refunds and their cancellations.'}
+        pickup_no: {type: integer, description: Only in the sale or redemption of an online order.}
+        pickup_at: {type: [string, 'null'], format: date-time, description: Likewise.}
         order_no: {type: string}
         cashier: {type: [string, 'null']}
         cashier_name: {$ref: '#/components/schemas/Text'}
@@ -269,6 +271,8 @@ components:
           description: Of the order, also in its cancellation.
         is_cancellation: {type: boolean}
         walk_in: {const: true, description: 'Only in a walk-in sale, its refunds and their cancellations.'}
+        pickup_no: {type: integer, description: Only in the sale or redemption of an online order.}
+        pickup_at: {type: [string, 'null'], format: date-time, description: Likewise.}
         order_no: {type: string}
         cashier: {type: [string, 'null']}
         cashier_name: {$ref: '#/components/schemas/Text'}

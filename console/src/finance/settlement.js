@@ -140,6 +140,22 @@ const Debts = ({ data: { period, entities, stores, cells } }) => {
   `
 }
 
+const Prepaid = ({ data: { prepaid, period } }) => html`<section class="card prepaid">
+  <h2>
+    ${t('线上订单预收', 'Online orders paid in advance')}${' '}
+    <small>${t('已计入销售额，但取货日在本月之后', 'They count as sales, but are due after this month')}</small>
+  </h2>
+  <${DataTable}
+    id=${row => row.store}
+    rows=${prepaid}
+    file=${'prepaid-' + period}
+    columns=${[
+      storeColumn(row => row.store),
+      { title: t('预收金额', 'Amount'), kind: 'money', total: true, value: row => row.amount },
+    ]}
+  />
+</section>`
+
 const Month = {
   props: ['period'],
   setup(props) {
@@ -202,6 +218,7 @@ const Month = {
             ${data.state === 'open' && may('books') && html`<${LastCheck} />`}
             ${data.blockers.length > 0 && html`<${Blockers} data=${data} />`}
             <${Debts} data=${data} />
+            ${data.prepaid.length > 0 && html`<${Prepaid} data=${data} />`}
           `,
         }}
       <//>`

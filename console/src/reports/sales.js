@@ -25,6 +25,7 @@ const summed = report => ({
 })
 
 const hasWalkIns = report => report.groups.some(row => row.walk_in_orders || row.walk_in_net)
+const hasOnlineOrders = report => report.groups.some(row => row.online_orders || row.online_net)
 const has = (report, field) => report.groups.some(row => field in row)
 const marginRate = x => (x.costed_net > 0 ? x.margin / x.costed_net : null)
 
@@ -65,6 +66,7 @@ function salesColumns(report) {
     column(refunded(), 'money', 'refunds', part),
     column(t('净销售额', 'Net sales'), 'money', 'net', { ...sum, minor: true }),
     hasWalkIns(report) && column(t('其中散客', 'Walk-in'), 'money', 'walk_in_net', { ...sum, minor: true }),
+    hasOnlineOrders(report) && column(t('其中线上点单', 'Ordered online'), 'money', 'online_net', part),
     has(report, 'margin') && { title: margin(), kind: 'money', ...part, value: row => row.margin ?? null },
     has(report, 'received') && column(received(), 'money', 'received', { ...sum, minor: report.by !== 'tender' }),
     isAdditive && column(t('客单价', 'Average order'), 'money', 'average_order', { minor: true }),

@@ -60,6 +60,20 @@ SELECT {HEAD} || jsonb_build_object(
 		FROM trib.store
 		WHERE store IN (SELECT debtor FROM s UNION SELECT creditor FROM s)
 	),
+	-- No order is due more than 32 days after its sale. report_rows.h describes the item.
+	'prepaid', (
+		SELECT coalesce(jsonb_agg(jsonb_build_object('store', code, 'amount', amount) ORDER BY code), '[]')
+		FROM (
+			SELECT t.code, sum(r.n2) AS amount
+			FROM trib.month_after(@month) e(first_day)
+			JOIN trib.store t ON t.store > 0 AND trib.sees_store(t.store)
+			JOIN trib.report_sum r ON (r.topic, r.period, r.store) = ('prepaid', 'day', t.store)
+				AND r.day >= e.first_day - 33 AND r.day < e.first_day
+				AND r.item >= to_char(e.first_day - date '1970-01-01', 'FM000000')
+			GROUP BY t.code
+			HAVING sum(r.n2) <> 0
+		) due_later
+	),
 	'cells', (
 		SELECT coalesce(jsonb_agg(jsonb_build_object(
 			'debtor', d.code, 'creditor', c.code,

@@ -88,6 +88,9 @@ json_t *transaction_json(const struct transaction_row *x)
 	if (e->approved_by != NULL)
 		sqljson_set(item, json_pack("{s:s}", "approved_by", e->approved_by));
 	api_entry_set_package(item, e);
+	if (e->pickup != NULL)
+		sqljson_set(item, json_pack("{s:I, s:o}", "pickup_no", (json_int_t)e->pickup->no,
+					    "pickup_at", api_time(e->pickup->at_ms)));
 	if (entry_is_walk_in(e))
 		sqljson_set(item, json_pack("{s:b}", "walk_in", 1));
 	if (item != NULL && x->card != NULL) {

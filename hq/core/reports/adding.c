@@ -67,6 +67,24 @@ static void add_online_top_up(struct adding *a, int64_t net)
 	((struct report_row *)growing_at(a->rows, &key))->numbers[1] += net;
 }
 
+/* What is due after its posting day also counts on that day, so that a closed month's figure stays. */
+static void add_online_order(struct adding *a, const int64_t *numbers)
+{
+	static const char topic_all[] = "online_orders", topic_prepaid[] = "prepaid";
+	const Trib__V1__Entry *of = adding_receipt(a->x, TRIB__V1__ENTRY__BODY_SALE);
+	const Trib__V1__Pickup *pickup = (of != NULL ? of : a->e)->pickup;
+	char day[6 + 1] = "";
+
+	if (pickup == NULL)
+		return;
+	adding_add(a, topic_all, NULL, numbers);
+	if (pickup->day <= a->x->posting_day)
+		return;
+	adding_digits(day, 6, (uint64_t)pickup->day);
+	row_on(a, topic_prepaid, a->store, day, a->x->posting_day)->numbers[1] +=
+		numbers[1] - numbers[2] - numbers[3];
+}
+
 void adding_add(struct adding *a, const char *topic, const char *item, const int64_t *numbers)
 {
 	const struct report_ref own = { a->e->node, a->e->incarnation, a->e->seq };
@@ -76,6 +94,8 @@ void adding_add(struct adding *a, const char *topic, const char *item, const int
 		return; /* RR6 */
 	if (topic == topic_sales && !a->e->has_account)
 		adding_add(a, topic_walk_ins, item, numbers);
+	if (topic == topic_sales)
+		add_online_order(a, numbers);
 	if (topic == topic_sales || topic == topic_top_up) {
 		char slot[SLOT_DIGITS + 1] = "";
 

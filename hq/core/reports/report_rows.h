@@ -6,6 +6,8 @@
  *   topic          item      numbers
  *   sales          -         orders, gross, discounts, refunds, and the orders that are check-ins
  *   walk_ins       -         the part of these that belongs to walk-in sales
+ *   online_orders  -         the part of these that belongs to online orders
+ *   prepaid        pick-up   0, and the net amount of those that are due on a later day, which has 6 digits
  *   cashier        operator  as `sales`, and the amount of the sales before cancellations
  *   tender         tender    orders, amount, 0, refunds
  *   category, sku  its name  as `sales`, and the quantity less returns

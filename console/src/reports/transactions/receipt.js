@@ -2,7 +2,7 @@
 import { html } from '../../libraries.js'
 import { nameIn, t, word } from '../../language.js'
 import { get, load } from '../../api.js'
-import { count, local, money, signed } from '../../format.js'
+import { count, local, money, pickupNumber, signed } from '../../format.js'
 import { pieces } from '../../numbers.js'
 import { cardName } from '../../members/marks.js'
 import { receiptLink } from '../../parts/crm.js'
@@ -22,6 +22,10 @@ const Facts = ({ rows }) => html`<dl class="facts">
 
 const Section = ({ title, rows }) => rows.length > 0 && html`<h3>${title}</h3><${Facts} rows=${rows} />`
 
+const ONLINE_ORDER_LANE = 10000
+const laneName = lane =>
+  lane === ONLINE_ORDER_LANE ? t('线上点单', 'Online ordering') : t(`${lane} 号收银台`, `lane ${lane}`)
+
 const facts = r => [
   [t('类型', 'Type'), kindName(r)],
   [t('金额', 'Amount'), html`<b>${money(r.amount)}</b>`],
@@ -31,8 +35,9 @@ const facts = r => [
   [t('门店', 'Store'), storeName(r.store)],
   [
     t('收银员', 'Cashier'),
-    [nameIn(r, 'cashier'), r.lane && t(`${r.lane} 号收银台`, `lane ${r.lane}`)].filter(Boolean).join(' · '),
+    [nameIn(r, 'cashier'), r.lane && laneName(r.lane)].filter(Boolean).join(' · '),
   ],
+  [t('取餐', 'Pick-up'), r.pickup_no && `${pickupNumber(r.pickup_no)} · ${local(r.pickup_at)}`],
   [t('授权人', 'Approved by'), nameIn(r, 'approved_by')],
   [t('业绩员工', 'Credited to'), credited(r)],
   [

@@ -14,6 +14,7 @@ const isCancelOntoCard = item =>
 const orderName = item =>
   (item.is_cancellation ? cancellationName(item.kind) : word('entry', item.kind)) +
   (item.package ? t('（次卡）', ' (package)') : '') +
+  (item.pickup_no ? t('（线上点单）', ' (ordered online)') : '') +
   (item.walk_in ? t('（散客）', ' (walk-in)') : '')
 
 export const kindName = item => (isCancelOntoCard(item) ? word('package_entry', 'cancel_onto_card') : orderName(item))
