@@ -320,6 +320,28 @@ BEGIN
 END
 $$;
 
+-- Returns a row for each online order that should have been started five minutes ago, and for each open store in which
+-- no device has been able to ring for as long. See trib.open_tickets() for the role.
+CREATE OR REPLACE FUNCTION trib.order_troubles()
+RETURNS TABLE (kind text, store integer, since timestamptz)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	RETURN QUERY
+	SELECT 'order_overdue', o.node, o.due_at
+	FROM crm.online_order o
+	WHERE o.ask_at IS NOT NULL AND o.state IN ('placed', 'preparing') AND o.started_at IS NULL
+		AND o.due_at < now() - interval '5 minutes'
+	UNION ALL
+	SELECT 'board_silent', s.store, NULL
+	FROM trib.store s
+	JOIN crm.board b ON b.node = s.store
+	WHERE s.takes_orders AND s.state = 'enrolled' AND NOT b.can_ring AND NOT b.is_paused
+		AND b.changed_at < now() - interval '5 minutes'
+		AND trib.is_within_hours(s.hours, now() AT TIME ZONE s.time_zone)
+		AND trib.is_within_hours(s.hours, (now() - interval '5 minutes') AT TIME ZONE s.time_zone);
+END
+$$;
+
 -- Returns the stores whose hosts were switched off, each with the number of sales that other stores refused because it
 -- held the value. Both sides must report it, so no store can put another one on the list alone.
 CREATE OR REPLACE FUNCTION trib.hosts_off() RETURNS TABLE (store integer, refused bigint) LANGUAGE sql STABLE AS $$
@@ -395,6 +417,14 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 			ORDER BY o.refused DESC, s.code
 			LIMIT 5 -- more would hide the other tasks
 		)
+		UNION ALL
+		SELECT 2, o.kind, count(*), min(o.since), CASE o.kind WHEN 'order_overdue' THEN 'danger' ELSE 'warning' END,
+			'/ordering?store=' || (array_agg(s.code ORDER BY o.since, s.code))[1],
+			(array_agg(trib.name_of(s) ORDER BY o.since, s.code))[1]
+		FROM trib.order_troubles() o
+		JOIN trib.store s USING (store)
+		WHERE trib.sees_store(s.store)
+		GROUP BY o.kind
 		UNION ALL
 		SELECT 3, 'queued_refused', sum(i.queued_refused)::bigint, NULL, 'warning',
 			'/stores?store=' || min(s.code), (array_agg(trib.name_of(s) ORDER BY s.code))[1]

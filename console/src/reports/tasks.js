@@ -44,6 +44,14 @@ const TASKS = {
     t(`${store}的主机曾关机，请保持夜间开机`, `The host of ${store} was switched off: leave it on at night`),
     t(`近 7 天，其他门店因此拒绝了 ${n} 笔消费`, `Sales that other stores refused its customers in 7 days: ${n}`),
   ],
+  order_overdue: (n, store) => [
+    t(`${n} 笔线上订单超时未制作`, `Online orders that nobody has started: ${n}`),
+    t(`请联系${store}，否则订单将自动取消`, `Call ${store}, or they will be cancelled`),
+  ],
+  board_silent: (n, store) => [
+    t(`${n} 家门店营业中，但无法接线上订单`, `Open stores that cannot hear online orders: ${n}`),
+    t(`请${store}打开收银台并开启声音`, `${store} must open the counter, with the sound on`),
+  ],
   queued_refused: (n, store) => [
     t(`${n} 笔离线收单扣款失败`, `Queued orders that could not be charged: ${n}`),
     t(`请店长在收银端处理，如${store}`, `The store’s manager must settle them, as in ${store}`),
