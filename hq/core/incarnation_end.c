@@ -13,6 +13,8 @@ enum end_outcome incarnation_end_decide(const struct end_case *c)
 		return END_STORE_CLOSED;
 	if (c->verb == END_CLOSE && !c->has_successor_store)
 		return END_NO_SUCCESSOR_STORE;
+	if (c->verb == END_CLOSE && c->has_online_orders)
+		return END_ONLINE_ORDERS_OPEN;
 	if (c->has_queued_orders && !c->gives_up_queue && (c->is_alive || !c->is_confirmed))
 		return END_ORDERS_QUEUED;
 	if (c->is_alive && !c->is_confirmed)

@@ -22,6 +22,7 @@ struct end_case {
 	bool is_store_closed;
 	bool has_successor_store; /* END_CLOSE: another store can take over the cards */
 	bool has_queued_orders; /* which its store could still settle */
+	bool has_online_orders; /* that have not ended; a next host would get them (OD7) */
 	bool is_alive; /* the host that would be fenced was seen recently */
 	bool is_confirmed; /* the user wants it fenced even then */
 	bool gives_up_queue; /* the user wants it fenced even if it is alive and has queued orders */
@@ -37,6 +38,7 @@ enum end_outcome {
 	END_RELEASE_NEEDS_APPROVAL, /* fencing cannot wait for it, so the user must ask separately */
 	END_STORE_CLOSED,
 	END_NO_SUCCESSOR_STORE,
+	END_ONLINE_ORDERS_OPEN,
 	END_ORDERS_QUEUED,
 	END_STILL_ALIVE,
 };

@@ -284,6 +284,7 @@ static enum end_outcome decide(const struct ending *x, const PGresult *rows)
 		.is_store_closed = strcmp(pg_text(rows, 0, INCARNATIONS_STORE_STATE), "closed") ==
 				   0,
 		.has_successor_store = x->fence.successor_store != NULL,
+		.has_online_orders = pg_bool(rows, 0, INCARNATIONS_HAS_ONLINE_ORDERS),
 		.is_alive = x->fence.incarnation != NULL && is_alive(x->fence.incarnation),
 		.has_queued_orders = !x->fence.is_revoked &&
 				     json_object_get(x->answer, "queued_count") != NULL,
@@ -300,6 +301,7 @@ static void on_incarnations(struct call *c, const PGresult *rows)
 		[END_RELEASE_NEEDS_APPROVAL] = HQ_ERROR_RELEASE_NEEDS_APPROVAL,
 		[END_STORE_CLOSED] = HQ_ERROR_STORE_CLOSED,
 		[END_NO_SUCCESSOR_STORE] = HQ_ERROR_NO_HOME,
+		[END_ONLINE_ORDERS_OPEN] = HQ_ERROR_ONLINE_ORDERS_OPEN,
 		[END_ORDERS_QUEUED] = HQ_ERROR_ORDERS_QUEUED,
 		[END_STILL_ALIVE] = HQ_ERROR_STORE_IS_ALIVE,
 	};

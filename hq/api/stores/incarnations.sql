@@ -1,6 +1,6 @@
 -- name: incarnations(store)
 -- columns: store, store_state, incarnation, state, fenced_at, value, points, accounts, queued_count, queued_amount,
---   error
+--   has_online_orders, error
 -- A store's incarnations, oldest first, with what each holds or has in transit. A store that never had a host gives
 -- one row with an error.
 WITH held AS (
@@ -19,7 +19,7 @@ WITH held AS (
 	GROUP BY node
 )
 SELECT s.store, s.state, i.incarnation, i.state, trib.rfc3339(i.fenced_at), h.value, h.points, h.accounts,
-	i.queued_count, i.queued_amount,
+	i.queued_count, i.queued_amount, trib.has_open_orders(s.store),
 	CASE WHEN i.incarnation IS NULL THEN 'no_host' END AS error
 FROM trib.store s
 LEFT JOIN trib.incarnation_status i USING (store)
