@@ -64,3 +64,34 @@ BEGIN
 	SELECT account, at FROM trib.phone_change WHERE account = ANY (kin);
 END
 $$;
+
+-- Returns one object for each online order that may have changed since a time, with its payment. A hosted store loses
+-- its host with the database, so nobody else would know its notes, its states and its unused payments.
+CREATE OR REPLACE FUNCTION trib.copy_orders(since timestamptz) RETURNS SETOF jsonb LANGUAGE sql STABLE AS $$
+	SELECT jsonb_build_object(
+		'order', o,
+		'payment', (SELECT p FROM crm.payment p WHERE order_no = o.number AND is_link AND node = o.node LIMIT 1)
+	)
+	FROM crm.online_order o
+	WHERE ask_at IS NOT NULL
+		OR created_at > since - interval '40 days' AND greatest(created_at, ended_at) > since - interval '1 hour'
+$$;
+
+-- Puts back an object of trib.copy_orders(), while trib-crm does not run. A payment that the database lacks begins
+-- again, so that the gateway and the books decide its state, as after any restore.
+CREATE OR REPLACE FUNCTION trib.restore_order(saved jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	o crm.online_order := jsonb_populate_record(NULL::crm.online_order, saved->'order');
+	p crm.payment := jsonb_populate_record(NULL::crm.payment, nullif(saved->'payment', 'null'));
+BEGIN
+	DELETE FROM crm.online_order WHERE number = o.number AND (incarnation, version) < (o.incarnation, o.version);
+	INSERT INTO crm.online_order SELECT o.* ON CONFLICT (number) DO NOTHING;
+	INSERT INTO crm.payment (
+		number, node, incarnation, store, order_no, gateway, merchant, amount, created_at, pay_by, due_at, is_link
+	)
+	SELECT p.number, p.node, p.incarnation, p.store, p.order_no, p.gateway, p.merchant, p.amount, p.created_at,
+		p.pay_by, now(), true
+	WHERE p.number IS NOT NULL AND p.state <> 'closed'
+	ON CONFLICT (number) DO NOTHING;
+END
+$$;

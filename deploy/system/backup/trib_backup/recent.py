@@ -1,6 +1,6 @@
-"""What is newer than a dump: the end of the relay's spool, and the members' records that have changed.
+"""What is newer than a dump: the end of the relay's spool, and the members' records and online orders that changed.
 
-Both are written to files just before a snapshot of the files is made. After a restore, HQ's recovery books the spool's
+They are written to files just before a snapshot of the files is made. After a restore, HQ's recovery books the spool's
 entries and messages again. No journal and no down log has a member's record.
 """
 
@@ -17,6 +17,7 @@ SPOOL_COPY = "spool.copy"  # in a relay's data folder
 CUT_SQL = """
 SELECT json_build_object(
     'member_no', (SELECT coalesce(max(no), 0) FROM trib.member_change),
+    'orders_s', floor(extract(epoch FROM now())),
     'streams', ARRAY(
         SELECT json_build_array(store, incarnation, booked_seq, least(down_seq, down_applied))
         FROM trib.incarnation_status
@@ -26,7 +27,9 @@ SELECT json_build_object(
 """
 
 PROGRESS_SQL = """
-SELECT sum(booked_seq), sum(down_seq), (SELECT max(no) FROM trib.member_change) FROM trib.incarnation
+SELECT sum(booked_seq), sum(down_seq), (SELECT max(no) FROM trib.member_change),
+    (SELECT md5(string_agg(number || state, '' ORDER BY number)) FROM crm.online_order WHERE ask_at IS NOT NULL)
+FROM trib.incarnation
 """
 
 
@@ -46,7 +49,7 @@ def read_cut(hq):
 def earlier_cut(one, other):
     """The cut that leaves out only what both do."""
     ends = {tuple(stream[:2]): stream[2:] for stream in other["streams"]}
-    return {"member_no": min(one["member_no"], other["member_no"]),
+    return {**{key: min(one[key], other[key]) for key in ("member_no", "orders_s")},
             "streams": [[*s[:2], *map(min, s[2:], ends.get(tuple(s[:2]), (0, 0)))] for s in one["streams"]]}
 
 
@@ -70,11 +73,13 @@ def read_progress(hq):
     return progress
 
 
-def write_members(hq, after_no):
+def write_members(hq, cut):
+    rows = (f"SELECT trib.copy_members({int(cut['member_no'])})"
+            f" UNION ALL SELECT trib.copy_orders(to_timestamp({int(cut['orders_s'])}))")
     new = MEMBERS.with_suffix(".new")
     with open(new, "wb") as file:
         with books.of_hq(hq).program("psql", "-Xq", "-v", "ON_ERROR_STOP=1", "-c", "SET lock_timeout = '10s'", "-c",
-                                     f"COPY (SELECT trib.copy_members({int(after_no)})) TO STDOUT", stdout=file):
+                                     f"COPY ({rows}) TO STDOUT", stdout=file):
             pass
         os.fsync(file)
     new.replace(MEMBERS)
@@ -89,7 +94,7 @@ def write(hq, cut):
     """Write the files. Returns the failures; the earlier file of a part that has failed stays. The members come first,
     so that the spool has each merge that they have."""
     failures = []
-    for part, *arguments in ((write_members, hq, cut["member_no"]),
+    for part, *arguments in ((write_members, hq, cut),
                              *((write_spool, relay, cut["streams"]) for relay in find_running_relays())):
         try:
             part(*arguments)
@@ -119,7 +124,9 @@ def restore_members(database):
         with open(MEMBERS, "rb") as file, database.program(
                 "psql", "-Xq", "--single-transaction", "-v", "ON_ERROR_STOP=1",
                 "-c", "SET synchronous_commit = local; CREATE TEMP TABLE saved (member jsonb)",
-                "-c", "COPY saved FROM STDIN", "-c", "SELECT count(trib.restore_member(member)) FROM saved",
+                "-c", "COPY saved FROM STDIN",
+                "-c", "SELECT count(trib.restore_member(member)) FROM saved WHERE NOT member ? 'order'",
+                "-c", "SELECT count(trib.restore_order(member)) FROM saved WHERE member ? 'order'",
                 stdin=file):
             pass
     except (Failure, OSError) as error:
