@@ -98,5 +98,6 @@ components:
               address: {type: [string, 'null']}
               phone: {type: [string, 'null']}
               url: {type: string, description: The text of its QR code.}
+              order_url: {type: [string, 'null'], description: 'Of its menu, if it takes online orders.'}
         can_register: {type: boolean, description: False without the store ONLINE.}
         next: {type: [string, 'null']}

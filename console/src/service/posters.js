@@ -1,24 +1,37 @@
-// Each store's poster. Whoever joins by its QR code becomes a member of that store.
+// Each store's posters. Whoever joins by their QR codes becomes a member of that store.
 import { ElButton, html, watch } from '../libraries.js'
 import { said, t } from '../language.js'
 import { get, getPages, load } from '../api.js'
+import { withoutEmpty } from '../parts/crm.js'
 import { withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { QrCode } from '../parts/qr-code.js'
 import { StorePicker } from '../parts/store-picker.js'
+import { Choice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { ChainName } from './brand.js'
 
 const REFUSALS = ['poster_store_closed', 'poster_store_not_open']
 
+const isForOrdering = () => route.query.for === 'ordering'
+const urlOf = poster => (isForOrdering() ? poster.order_url : poster.url)
+
+function headlines(canRegister) {
+  if (isForOrdering()) return [t('扫码点单', 'Scan to order'), t('手机下单，到店自取，不用排队', 'Order ahead, and skip the queue')]
+  return [
+    canRegister ? t('扫码入会', 'Scan to join') : t('会员请扫码', 'For members'),
+    t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card'),
+  ]
+}
+
 const Poster = ({ poster, brand, canRegister }) => html`<article class="poster" style=${{ background: brand.color }}>
   <${ChainName} brand=${brand} />
-  <strong>${canRegister ? t('扫码入会', 'Scan to join') : t('会员请扫码', 'For members')}</strong>
-  <p>${t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card')}</p>
-  <${QrCode} text=${poster.url} />
+  <strong>${headlines(canRegister)[0]}</strong>
+  <p>${headlines(canRegister)[1]}</p>
+  <${QrCode} key=${urlOf(poster)} text=${urlOf(poster)} />
   <h2>${said(poster.name)}</h2>
   <small>${[poster.address, poster.phone].filter(Boolean).join(' · ')}</small>
-  <small>${poster.url}</small>
+  <small>${urlOf(poster)}</small>
 </article>`
 
 const notServed = () =>
@@ -28,7 +41,10 @@ const notServed = () =>
       'It also needs a domain from your system administrator.',
   )
 
-const noStores = () => t('还没有已入网的门店。', 'No store has enrolled yet.')
+const noStores = () =>
+  isForOrdering()
+    ? t('请先在“线上点单”中为门店开通。', 'First switch a store on, under Online ordering.')
+    : t('还没有已入网的门店。', 'No store has enrolled yet.')
 
 /* `whyNone()` explains an empty list. */
 async function readPosters(pages, options) {
@@ -37,7 +53,7 @@ async function readPosters(pages, options) {
   const path = '/crm/posters?' + new URLSearchParams({ limit: 50, ...(store && { store }) })
   try {
     const [list, brand] = await Promise.all([getPages(path, pages, options), get('/crm/brand', options)])
-    return { ...list, brand, whyNone: noStores }
+    return { ...list, items: list.items.filter(urlOf), brand, whyNone: noStores }
   } catch (error) {
     if (error.code === 'not_found')
       return { items: [], whyNone: () => t(`没有门店 ${store}。`, `There is no store ${store}.`) }
@@ -47,6 +63,8 @@ async function readPosters(pages, options) {
 }
 
 function advice(canRegister) {
+  if (isForOrdering())
+    return t('扫码后直接打开该店的菜单，不必先入会。', 'Each poster opens its store’s menu. Customers need not join.')
   if (!canRegister)
     return t(
       '顾客暂时不能扫码入会，海报只供已有会员登录。如需在线入会，请运维人员添加线上门店 ONLINE。',
@@ -76,19 +94,29 @@ export const Posters = {
     let pages = 1
     const state = load(options => withNames(readPosters(pages, options), options))
     watch(
-      () => route.query.store,
+      () => [route.query.store, route.query.for].join(),
       () => route.path === '/posters' && state.reload(),
     )
     function more() {
       pages++
       state.reload()
     }
-    const actions = list => html`<${StorePicker}
+    const choose = changed => go('/posters', withoutEmpty({ ...route.query, ...changed }))
+    const actions = list => html`<${Choice}
+        label=${t('海报', 'Poster')}
+        options=${[
+          ['', t('入会海报', 'For joining')],
+          ['ordering', t('点单海报', 'For ordering')],
+        ]}
+        value=${route.query.for}
+        choose=${one => choose({ for: one })}
+      />
+      <${StorePicker}
         label=${t('门店', 'Store')}
         value=${route.query.store ?? ''}
         others=${[['', t('全部门店', 'All stores')]]}
         except="ONLINE"
-        choose=${store => go('/posters', store ? { store } : {})}
+        choose=${store => choose({ store })}
       />
       ${list.items.length > 0 && html`<${ElButton} type="primary" onClick=${() => print()}>${printLabel(list)}<//>`}`
 

@@ -10,7 +10,12 @@ WITH page AS (
 SELECT json_build_object(
 		'items', coalesce(json_agg(json_build_object(
 			'store', code, 'name', names, 'address', address, 'phone', phone,
-			'url', rtrim(@url, '/') || '/?store=' || code
+			'url', rtrim(@url, '/') || '/?store=' || code,
+			'order_url', (
+				SELECT rtrim(@url, '/') || '/menu?store=' || o.code
+				FROM book.ordering_stores(page.code) o
+				WHERE o.is_on
+			)
 		) ORDER BY code), '[]'),
 		'can_register', @can_register::bool,
 		'next', CASE WHEN count(*) = @limit THEN max(code) END
