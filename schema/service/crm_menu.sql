@@ -86,6 +86,7 @@ $$;
 --   is_open     whether an order of this minute would be placed and ready within its hours
 --   off_sale    the SKUs that it has taken off sale, as keys
 --   levels      the pieces of each SKU whose level is known, because it was counted and no entry may be lost since
+--   best        the online articles that were in most of its sales of the last seven days, the best first
 --   day_prices  the last price that it has set for each SKU on this business day, or 0 if it has ended that
 CREATE OR REPLACE FUNCTION book.menu(of text, at timestamptz) RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
@@ -107,6 +108,17 @@ BEGIN
 				WHERE l.store = o.node AND l.count_position >= coalesce(
 					(SELECT g.position FROM trib.stock_gap g WHERE g.store = o.node), 1
 				)
+			),
+			'best', ARRAY(
+				SELECT r.item
+				FROM trib.report_sum r
+				WHERE r.topic = 'sku' AND r.period = 'day' AND r.store = o.node
+					AND r.day > t.here::date - 7
+				GROUP BY r.item
+				HAVING sum(r.n1) > 0
+					AND r.item IN (SELECT sku COLLATE "C" FROM trib.article WHERE is_online)
+				ORDER BY sum(r.n1) DESC, r.item
+				LIMIT 10
 			),
 			-- Of equal keys, the last one stays. report_rows.h describes the item.
 			'day_prices', (

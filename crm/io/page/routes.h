@@ -41,6 +41,7 @@ struct page_route {
 	X("GET", "/coupons", page_show_coupons, ACCESS_ACCOUNT) \
 	X("GET", "/history", page_show_history, ACCESS_ACCOUNT) \
 	X("GET", "/menu", page_show_menu, ACCESS_NONE) \
+	X("POST", "/menu/suggestions", page_choose_suggestions, ACCESS_ACCOUNT) \
 	X("GET", "/menu/stores", page_show_menu_stores, ACCESS_NONE) \
 	X("GET", "/article", page_show_article, ACCESS_NONE) \
 	X("POST", "/cart", page_change_cart, ACCESS_NONE) \

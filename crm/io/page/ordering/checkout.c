@@ -484,19 +484,21 @@ static void on_authorized(struct page_request *r, json_t *answer)
 static void confirm_cart(json_t *cart, const json_t *quote)
 {
 	json_t *applied = json_array();
-	const json_t *coupon, *discount;
-	size_t i, k;
+	const json_t *coupons = json_object_get(cart, "coupons"),
+		     *discounts = json_object_get(quote, "discounts");
 
-	json_array_foreach(json_object_get(cart, "coupons"), i, coupon){
-		json_array_foreach(json_object_get(quote, "discounts"), k, discount){
-			if (json_equal(coupon, json_object_get(discount, "rule")))(void)
-				json_array_append(applied, json_object_get(discount, "rule"));
-}
-}
-(void)json_object_set_new(cart, "coupons", applied);
-(void)json_object_set(cart, "payable", json_object_get(quote, "payable"));
-if (json_object_get(cart, "use_points") != NULL)
-	(void)json_object_set(cart, "use_points", json_object_get(quote, "points_used"));
+	for (size_t i = 0; i < json_array_size(discounts); i++) {
+		json_t *rule = json_object_get(json_array_get(discounts, i), "rule");
+
+		for (size_t k = 0; k < json_array_size(coupons); k++) {
+			if (json_equal(json_array_get(coupons, k), rule))
+				(void)json_array_append(applied, rule);
+		}
+	}
+	(void)json_object_set_new(cart, "coupons", applied);
+	(void)json_object_set(cart, "payable", json_object_get(quote, "payable"));
+	if (json_object_get(cart, "use_points") != NULL)
+		(void)json_object_set(cart, "use_points", json_object_get(quote, "points_used"));
 }
 
 static void place(struct page_request *r)

@@ -70,6 +70,9 @@ bool order_open_wallet(struct page_request *r, const json_t *order);
 /* Add the order to the guest's cookie, from which Orders lists it. */
 void order_remember(struct page_request *r, const char *number);
 
+/* The numbers of that cookie, as an array of SQL. The caller ends it with sqltext_finish(). */
+struct sqltext order_list_remembered(const struct page_request *r);
+
 /* A form whose button, of these CSS classes, puts the order's lines into the cart and leads to the checkout. */
 void order_add_again_button(struct page_request *r, const char *number, const char *class);
 

@@ -289,7 +289,7 @@ static void on_chain(struct page_request *r, json_t *chain)
 	if (store != NULL)
 		on_store(r, store);
 	else
-		page_query(r, "SELECT book.menu($1, $2)", 2, (const char *const[]){ code, r->now },
+		page_query(r, "SELECT crm.menu($1, $2)", 2, (const char *const[]){ code, r->now },
 			   on_store_read);
 }
 

@@ -25,7 +25,7 @@ struct menu_article { /* or option */
 /* `r->menu`. It borrows from the rules, so it is valid only until the handler returns. After another step, load it
  * again, which usually costs one small statement. */
 struct menu {
-	const json_t *store; /* its row of book.ordering_stores(), with more: see book.menu() */
+	const json_t *store; /* its row of book.ordering_stores(), with more: see crm.menu() */
 	const char *code, *name; /* the store's */
 	bool is_open; /* an order of this minute would be ready within the hours */
 	bool is_today; /* day prices and stock levels count: see menu_set_today() */

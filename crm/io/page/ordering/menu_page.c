@@ -2,12 +2,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/utf8.h"
 #include "crm/io/offers/rule_cache.h"
-#include "crm/io/page/ordering/cart.h"
+#include "crm/io/page/ordering/checkout.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/ordering/menu_page.sql.h"
 
 #define GIFTS "gifts" /* the category of the articles for points; no id looks like this */
+#define SUGGESTED "suggested"
+#define USUAL_MAX 3
+#define SUGGESTED_MAX 8
 #define ROWS_BYTES \
 	26000 /* the rest of a page's 50 KB is for one more row, the frame and the style */
 #define KINDS_MAX 60
@@ -37,12 +42,48 @@ static struct kind kind_of(const struct page_request *r, const struct article *r
 					     !r->is_english) };
 }
 
-/* In the catalog's order. Only members see the gifts. */
+struct suggestion {
+	const struct menu_article *article;
+	int64_t times; /* in the member's last sales; 0: it is a best seller */
+};
+
+static size_t suggest(const struct page_request *r, const char *sku, int64_t times,
+		      struct suggestion *list, size_t n)
+{
+	const struct menu_article *a = sku != NULL ? menu_find_sku(r->menu, sku) : NULL;
+
+	for (size_t i = 0; i < n; i++)
+		a = list[i].article != a ? a : NULL;
+	if (a == NULL || !a->row->is_online)
+		return n;
+	list[n] = (struct suggestion){ a, times };
+	return n + 1;
+}
+
+/* What the member buys most often, and then the store's best sellers. */
+static size_t list_suggestions(const struct page_request *r, struct suggestion ret[SUGGESTED_MAX])
+{
+	const json_t *usual = json_object_get(r->kept, "usual"),
+		     *best = json_object_get(r->menu->store, "best");
+	size_t n = 0;
+
+	for (size_t i = 0; i < json_array_size(usual) && n < USUAL_MAX; i++)
+		n = suggest(r, json_text(json_array_get(usual, i), "sku"),
+			    page_int(json_array_get(usual, i), "times"), ret, n);
+	for (size_t i = 0; i < json_array_size(best) && n < SUGGESTED_MAX; i++)
+		n = suggest(r, json_string_value(json_array_get(best, i)), 0, ret, n);
+	return n;
+}
+
+/* In the catalog's order, after the suggestions. Only members see the gifts. */
 static size_t list_kinds(const struct page_request *r, struct kind ret[KINDS_MAX + 1])
 {
+	struct suggestion suggestions[SUGGESTED_MAX];
 	bool has_gifts = false;
 	size_t n = 0;
 
+	if (list_suggestions(r, suggestions) > 0)
+		ret[n++] = (struct kind){ { SUGGESTED }, tr(r, "为你推荐", "For you") };
 	for (size_t i = 0; i < r->menu->n_articles; i++) {
 		const struct article *row = r->menu->articles[i].row;
 		size_t k = 0;
@@ -88,7 +129,7 @@ static void add_notice_tag(struct page_request *r, const struct article *row)
 		     number_of(row->lead_hours).text);
 }
 
-static void add_article(struct page_request *r, const struct menu_article *a)
+static void add_article(struct page_request *r, const struct menu_article *a, int64_t times)
 {
 	const struct menu_article *options[MENU_OPTIONS_MAX];
 	const char *description = menu_description(r, a->row->sku);
@@ -103,6 +144,11 @@ static void add_article(struct page_request *r, const struct menu_article *a)
 	menu_add_photo(r, a->row->sku);
 	html(r, "<span class=grow><b><a href=\"/article?id=%s\">%s</a>", a->id.text, a->name);
 	add_notice_tag(r, a->row);
+	if (times > 1)
+		html(r,
+		     tr(r, " <span class=tag>点过 %s 次</span>",
+			" <span class=tag>%s times</span>"),
+		     number_of(times).text);
 	html(r, "</b><small>%s</small><span class=row><b class=price>", summary);
 	html_figure(r, menu_price(a->price).text);
 	html(r, "</b>");
@@ -163,25 +209,69 @@ static void add_rows(struct page_request *r, const struct kind *kind, int skip)
 			     tr(r, "更多商品", "More articles"));
 			break;
 		}
-		(is_gifts ? add_gift : add_article)(r, a);
+		if (is_gifts)
+			add_gift(r, a);
+		else
+			add_article(r, a, 0);
+	}
+	html(r, "</div>");
+}
+
+static void add_suggestions(struct page_request *r)
+{
+	struct suggestion list[SUGGESTED_MAX];
+	size_t n = list_suggestions(r, list);
+	bool is_off = json_is_true(json_object_get(r->kept, "is_off"));
+
+	html(r, "<div class=articles>");
+	for (size_t i = 0; i < n; i++) {
+		if (i == 0 || (list[i].times == 0 && list[i - 1].times > 0))
+			html(r, "<h2>%s</h2>",
+			     list[i].times > 0 ? tr(r, "你常点的", "Your usual") :
+						 tr(r, "本店热销", "Best sellers"));
+		add_article(r, list[i].article, list[i].times);
+	}
+	if (r->access == ACCESS_ACCOUNT) {
+		html_begin_form(r, "/menu/suggestions");
+		html(r, "<button class=\"button minor\" name=personal value=%s>%s</button></form>",
+		     is_off ? "on" : "off",
+		     is_off ? tr(r, "按我的消费记录推荐", "Suggest from my purchases") :
+			      tr(r, "关闭个性化推荐", "Stop personal suggestions"));
 	}
 	html(r, "</div>");
 }
 
 /* ---- the menu ---- */
 
+static void add_wait(struct page_request *r)
+{
+	const json_t *store = r->menu->store;
+
+	if (!json_is_true(json_object_get(store, "can_ring"))) {
+		html(r, "%s",
+		     tr(r, "暂时无人接单，可预约", "Not taking orders now; order for later"));
+		return;
+	}
+	if (page_int(store, "ahead") > 0)
+		html(r, tr(r, "前面 %s 单 · ", "%s ahead of you · "),
+		     html_count(store, "ahead").text);
+	html(r, tr(r, "约 %s 分钟可取", "Ready in about %s min"),
+	     number_of(page_int(store, "prepare_min") + page_int(store, "extra_min")).text);
+}
+
 static void add_state(struct page_request *r)
 {
 	if (!r->menu->is_open)
 		html(r, "%s", tr(r, "已打烊，可预约", "Closed now; order for later"));
+	else if (json_is_true(json_object_get(r->menu->store, "is_paused")))
+		html(r, "%s", tr(r, "今日暂停接单", "Today’s orders are paused"));
 	else if (r->cart->lead_hours > 0)
 		html(r, tr(r, "所选商品需提前 %s 小时", "Your bag needs %s hours’ notice"),
 		     number_of(r->cart->lead_hours).text);
 	else if (r->cart->wants_later)
 		html(r, "%s", tr(r, "结算时选择取货时间", "Choose a time at checkout"));
 	else
-		html(r, tr(r, "约 %s 分钟可取", "Ready in about %s min"),
-		     html_count(r->menu->store, "prepare_min").text);
+		add_wait(r);
 }
 
 /* `r->text` has the category. */
@@ -209,6 +299,24 @@ static void add_points(struct page_request *r)
 	     html_count(r->kept, "points").text);
 	html(r, "<small>%s</small></span></div></section>",
 	     tr(r, "在线兑换，到店自取", "Redeem here, and collect in the store"));
+}
+
+static void add_last_order(struct page_request *r, const json_t *order)
+{
+	const json_t *lines = json_object_get(order, "lines");
+
+	html(r, "<section class=usual><div class=row>");
+	menu_add_photo(r, json_text(json_array_get(lines, 0), "sku"));
+	html(r, "<span class=grow><b>");
+	order_add_summary(r, lines);
+	html(r, "</b><small>%s", tr(r, "上次点的", "Your last order"));
+	for (size_t i = 1; i <= 3 && json_object_get(json_array_get(lines, i), "option") != NULL;
+	     i++)
+		html(r, "%s%s", i == 1 ? " · " : " / ",
+		     html_name(r, json_object_get(json_array_get(lines, i), "name"), ""));
+	html(r, "</small></span>");
+	order_add_again_button(r, json_text(order, "number"), "pill");
+	html(r, "</div></section>");
 }
 
 static void add_cart_bar(struct page_request *r)
@@ -239,10 +347,15 @@ static void show_menu(struct page_request *r)
 	r->frame.add_header = add_header;
 	if (strcmp(r->text, GIFTS) == 0)
 		add_points(r);
+	else if (json_is_object(json_object_get(r->kept, "last")) && r->cart->n_lines == 0)
+		add_last_order(r, json_object_get(r->kept, "last"));
 	if (n > 0) {
 		html(r, "<div class=menu>");
 		add_kinds(r, kinds, n, shown);
-		add_rows(r, shown, atoi(skip));
+		if (strcmp(r->text, SUGGESTED) == 0)
+			add_suggestions(r);
+		else
+			add_rows(r, shown, atoi(skip));
 		html(r, "</div>");
 	} else {
 		html_empty(r, ICON_CUP,
@@ -256,19 +369,45 @@ static void show_menu(struct page_request *r)
 	page_reply(r, tr(r, "点单", "Order"));
 }
 
-static void on_points(struct page_request *r, const PGresult *rows)
+static void on_customer(struct page_request *r, const PGresult *rows)
 {
-	r->kept = json_pack("{s:I}", "points", (json_int_t)pg_int(rows, 0, 0));
+	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	menu_load(r, show_menu);
+}
+
+/* A guest who has never ordered costs no statement. */
+static void read_customer(struct page_request *r)
+{
+	bool suggests = !http_has_query(r->req, "kind") || is_asked_for(r, SUGGESTED);
+	struct sqltext numbers = order_list_remembered(r);
+
+	if (r->access != ACCESS_ACCOUNT && strcmp(numbers.data, "{}") == 0)
+		show_menu(r);
+	else
+		page_query(r, read_customer_sql, 5,
+			   (const char *const[]){ r->access == ACCESS_ACCOUNT ? r->account_hex :
+										NULL,
+						  numbers.data, r->menu->code, suggests ? "t" : "f",
+						  is_asked_for(r, GIFTS) ? "t" : "f" },
+			   on_customer);
+	sqltext_finish(&numbers);
 }
 
 void page_show_menu(struct page_request *r)
 {
-	if (r->access == ACCESS_ACCOUNT && is_asked_for(r, GIFTS))
-		page_query(r, "SELECT book.member_page($1, current_date)->>'points'", 1,
-			   (const char *const[]){ r->account_hex }, on_points);
-	else
-		menu_load(r, show_menu);
+	menu_load(r, read_customer);
+}
+
+static void on_suggestions_chosen(struct page_request *r, const PGresult *rows)
+{
+	(void)rows;
+	page_redirect(r, "/menu");
+}
+
+void page_choose_suggestions(struct page_request *r)
+{
+	page_query(r, page_has(r, "personal", "off") ? stop_suggestions_sql : allow_suggestions_sql,
+		   1, (const char *const[]){ r->account_hex }, on_suggestions_chosen);
 }
 
 /* ---- an article ---- */

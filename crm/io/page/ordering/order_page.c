@@ -661,7 +661,7 @@ static void on_orders(struct page_request *r, const PGresult *rows)
 	page_reply(r, tr(r, "我的订单", "My orders"));
 }
 
-void page_show_orders(struct page_request *r)
+struct sqltext order_list_remembered(const struct page_request *r)
 {
 	const char *cookie = http_cookie(r->req, "orders");
 	struct sqltext numbers = { 0 };
@@ -677,6 +677,13 @@ void page_show_orders(struct page_request *r)
 			sqltext_addf(&numbers, "%c%s", numbers.len == 0 ? '{' : ',', number);
 	}
 	sqltext_array_end(&numbers);
+	return numbers;
+}
+
+void page_show_orders(struct page_request *r)
+{
+	struct sqltext numbers = order_list_remembered(r);
+
 	page_query(r, list_orders_sql, 3,
 		   (const char *const[]){ r->access == ACCESS_ACCOUNT ? r->account_hex : NULL,
 					  numbers.data, r->now },
