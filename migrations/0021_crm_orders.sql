@@ -24,6 +24,7 @@ CREATE TABLE crm.online_order (
 	state text NOT NULL DEFAULT 'sending' CHECK (state IN (
 		'sending', 'unpaid', 'placed', 'preparing', 'ready', 'collected', 'uncollected', 'cancelled', 'closed'
 	)),
+	announced text,                -- the state of its last event
 	version integer NOT NULL DEFAULT 0,
 	reason text,
 	txn text,
@@ -48,6 +49,10 @@ CREATE INDEX ON crm.online_order (address, created_at) WHERE address IS NOT NULL
 CREATE INDEX ON crm.online_order (created_at, number);
 CREATE INDEX ON crm.online_order (node, pickup_at);
 CREATE INDEX ON crm.online_order (created_at) WHERE note IS NOT NULL;
+CREATE INDEX ON crm.online_order (number) WHERE txn IS NOT NULL AND announced IS DISTINCT FROM state;
+
+-- The members who want no suggestions from their own purchases.
+CREATE TABLE crm.no_suggestions (account uuid PRIMARY KEY);
 
 -- What a store's host has last reported about its board.
 CREATE TABLE crm.board (

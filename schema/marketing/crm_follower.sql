@@ -339,7 +339,7 @@ BEGIN
 	PERFORM crm.report_left_payments() WHERE with_chores;
 	PERFORM crm.follow_payouts(ranges, now), crm.follow_orders(ranges, now) WHERE ranges IS NOT NULL;
 	PERFORM crm.tend_orders(now) WHERE with_chores;
-	n_events := cardinality(events);
+	n_events := coalesce(cardinality(events), 0) + crm.announce_orders(now);
 	state := (SELECT x.state FROM crm.follower x);
 	has_more := has_more OR state NOT IN ('following', 'fitting');
 END

@@ -84,6 +84,7 @@ BEGIN
 		)
 		OR EXISTS (SELECT FROM trib.hq_payout WHERE account = ANY (kin) AND decided_by IS NULL)
 		OR EXISTS (SELECT FROM crm.ticket WHERE account = ANY (kin) AND state = 'open')
+		OR EXISTS (SELECT FROM crm.online_order WHERE account = ANY (kin) AND ask_at IS NOT NULL)
 		OR EXISTS (
 			SELECT FROM trib.proposal p, unnest(kin) k
 			WHERE p.state IN ('waiting', 'approved') AND p.outcome IS NULL

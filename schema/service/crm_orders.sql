@@ -48,8 +48,8 @@ LANGUAGE sql STABLE AS $$
 	END
 $$;
 
--- Saves an order's new state. The caller has locked it, and `before` is the state that it had.
-CREATE OR REPLACE FUNCTION crm.save_order(o crm.online_order, before text, at timestamptz) RETURNS void
+-- Saves an order's new state. The caller has locked it.
+CREATE OR REPLACE FUNCTION crm.save_order(o crm.online_order, at timestamptz) RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE crm.online_order
@@ -66,6 +66,22 @@ $$;
 -- Returns a time in milliseconds since 1970, or null for 0. A host may have sent any number.
 CREATE OR REPLACE FUNCTION crm.time_of_ms(ms bigint) RETURNS timestamptz LANGUAGE sql IMMUTABLE
 	RETURN CASE WHEN ms BETWEEN 1 AND 4102444800000 THEN to_timestamp(ms / 1000.0) END;
+
+CREATE OR REPLACE FUNCTION crm.pickup_text(no integer) RETURNS text LANGUAGE sql STABLE
+	RETURN 'W' || to_char(no, 'FM9999999000');
+
+-- Returns an order as the API and the feed show it.
+CREATE OR REPLACE FUNCTION crm.order_json(o crm.online_order) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT jsonb_build_object(
+		'number', o.number, 'store', o.store, 'account', crm.format_account(o.account), 'state', o.state,
+		'reason', o.reason, 'txn', o.txn, 'pickup_no', o.pickup_no, 'lines', o.lines, 'wallet', o.wallet,
+		'is_gift', o.is_gift, 'is_later', o.is_later, 'payable', o.payable, 'refunded', o.refunded,
+		'points_used', o.points_used, 'created_at', crm.rfc3339(o.created_at),
+		'pickup_at', crm.rfc3339(o.pickup_at), 'due_at', crm.rfc3339(o.due_at),
+		'started_at', crm.rfc3339(o.started_at), 'ready_at', crm.rfc3339(o.ready_at),
+		'ended_at', crm.rfc3339(o.ended_at)
+	)
+$$;
 
 -- ---- the page ----
 
@@ -153,7 +169,7 @@ LANGUAGE sql STABLE AS $$
 		'is_later', o.is_later, 'is_members', o.account IS NOT NULL,
 		'is_cancelling', o.cancel_reason IS NOT NULL AND o.state IN ('sending', 'unpaid', 'placed'),
 		'is_too_late', o.cancel_reason = 'customer' AND o.state IN ('preparing', 'ready'),
-		'pickup_no', 'W' || to_char(o.pickup_no, 'FM999999000'), 'shelf', o.shelf, 'payable', o.payable,
+		'pickup_no', crm.pickup_text(o.pickup_no), 'shelf', o.shelf, 'payable', o.payable,
 		'refunded', o.refunded, 'points_used', o.points_used, 'points_earned', o.points_earned,
 		'created_at', crm.store_time_text(o.created_at, s.time_zone, at),
 		'pickup_at', crm.store_time_text(o.pickup_at, s.time_zone, at),
@@ -196,7 +212,6 @@ RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	o crm.online_order;
-	before text;
 BEGIN
 	SELECT * INTO o FROM crm.online_order WHERE number = r->>'number' AND node = its_node FOR UPDATE;
 	IF NOT FOUND OR (its_incarnation, (r->'version')::integer) < (o.incarnation, o.version)
@@ -205,7 +220,6 @@ BEGIN
 	THEN
 		RETURN;
 	END IF;
-	before := o.state;
 	SELECT its_incarnation, x.state, x.version, x.reason, x.txn, x.pickup_no, x.payable, coalesce(x.refunded, 0),
 		coalesce(x.points_used, o.points_used), coalesce(x.points_earned, 0), coalesce(x.shelf, o.shelf),
 		coalesce(crm.time_of_ms(x.pickup_ms), o.pickup_at), crm.time_of_ms(x.due_ms), crm.time_of_ms(x.sold_ms),
@@ -219,7 +233,7 @@ BEGIN
 		points_used bigint, points_earned bigint, shelf bigint, pickup_ms bigint, due_ms bigint, sold_ms bigint,
 		started_ms bigint, ready_ms bigint, ended_ms bigint
 	);
-	PERFORM crm.save_order(o, before, at);
+	PERFORM crm.save_order(o, at);
 END
 $$;
 
@@ -367,7 +381,6 @@ CREATE OR REPLACE FUNCTION crm.follow_order_sale(s crm.online_order, at timestam
 LANGUAGE plpgsql AS $$
 DECLARE
 	o crm.online_order;
-	before text;
 BEGIN
 	INSERT INTO crm.online_order (
 		number, node, incarnation, store, account, created_at, lines, is_gift, is_later, ask_at, shelf, payable
@@ -382,12 +395,11 @@ BEGIN
 	IF NOT FOUND OR (crm.payment_of_order(o)).state IN ('refunding', 'refunded') THEN
 		RETURN;
 	END IF;
-	before := o.state;
 	SELECT 'placed', NULL, NULL, s.txn, s.pickup_no, s.pickup_at, s.due_at, s.sold_at, s.payable, s.points_used,
 		s.points_earned
 	INTO o.state, o.reason, o.ended_at, o.txn, o.pickup_no, o.pickup_at, o.due_at, o.sold_at, o.payable,
 		o.points_used, o.points_earned;
-	PERFORM crm.save_order(o, before, at);
+	PERFORM crm.save_order(o, at);
 	-- After a restore, the host has reported its states already.
 	UPDATE crm.online_order SET ask_at = at WHERE number = o.number AND sold_at < at - interval '10 seconds';
 END
@@ -397,8 +409,6 @@ $$;
 -- the order.
 CREATE OR REPLACE FUNCTION crm.end_order_of_fenced_host(o crm.online_order, at timestamptz) RETURNS boolean
 LANGUAGE plpgsql AS $$
-DECLARE
-	before text := o.state;
 BEGIN
 	IF NOT book.is_fenced(o.node, o.incarnation) OR EXISTS (
 		SELECT
@@ -420,7 +430,7 @@ BEGIN
 		RETURN false;
 	END IF;
 	o.ended_at := at;
-	PERFORM crm.save_order(o, before, at);
+	PERFORM crm.save_order(o, at);
 	RETURN true;
 END
 $$;
@@ -431,7 +441,6 @@ DECLARE
 	e record;
 	s crm.online_order;
 	o crm.online_order;
-	before text;
 BEGIN
 	FOR e IN SELECT * FROM book.online_order_entries(ranges) LOOP
 		s := jsonb_populate_record(NULL::crm.online_order, e.sold);
@@ -444,10 +453,9 @@ BEGIN
 		WHERE (number, node, is_gift) = (s.number, s.node, s.is_gift) AND state IN ('placed', 'preparing', 'ready')
 		FOR UPDATE;
 		CONTINUE WHEN NOT FOUND;
-		before := o.state;
 		SELECT 'cancelled', crm.order_cancel_reason(o, at), o.payable, s.sold_at
 		INTO o.state, o.reason, o.refunded, o.ended_at;
-		PERFORM crm.save_order(o, before, at);
+		PERFORM crm.save_order(o, at);
 	END LOOP;
 END
 $$;
@@ -477,5 +485,123 @@ BEGIN
 	SET note = NULL
 	WHERE note IS NOT NULL AND created_at < at - interval '30 days' AND ask_at IS NULL
 		AND coalesce(pickup_at, created_at) < at - interval '30 days';
+END
+$$;
+
+-- ---- following up ----
+
+-- Emits an event for each sold order whose state has changed, and queues its member's message. Returns their number.
+-- A state that lasts only a moment may get no event. The follower calls this, because the feed's lock must come after
+-- those of payments and orders.
+CREATE OR REPLACE FUNCTION crm.announce_orders(at timestamptz) RETURNS integer LANGUAGE plpgsql AS $$
+DECLARE
+	changed crm.online_order[] := ARRAY(
+		SELECT o
+		FROM crm.online_order o
+		WHERE txn IS NOT NULL AND announced IS DISTINCT FROM state
+		LIMIT 1000
+		FOR UPDATE SKIP LOCKED
+	);
+BEGIN
+	IF cardinality(changed) = 0 THEN
+		RETURN 0;
+	END IF;
+	UPDATE crm.online_order SET announced = state WHERE number = ANY (ARRAY(SELECT number FROM unnest(changed)));
+
+	INSERT INTO crm.outbox (
+		key, class, created_at, due_at, deadline, account, template, parameters, channels, at_any_hour
+	)
+	SELECT concat_ws(':', 'order', o.number, o.state), p.class, at, at, at + interval '1 hour',
+		book.remaining_account(o.account), p.id,
+		jsonb_build_object('store', book.store_name(o.store), 'number', crm.pickup_text(o.pickup_no)),
+		'{wechat, sms, mail}', true
+	FROM unnest(changed) o
+	JOIN crm.template p ON p.id = 'order-' || o.state
+	WHERE o.account IS NOT NULL AND coalesce(o.ended_at, o.ready_at) > at - interval '1 hour'
+		AND (o.state = 'ready' OR o.state = 'cancelled' AND o.reason IS DISTINCT FROM 'customer')
+	ON CONFLICT (key) DO NOTHING;
+
+	PERFORM crm.emit_events(ARRAY(
+		SELECT (
+			crm.event_id(concat_ws(' ', 'order', o.number, o.state)), 'order.changed', at, o.account,
+			crm.order_json(o) - 'account' || jsonb_build_object('was', o.announced)
+		)::crm.new_event
+		FROM unnest(changed) o
+	));
+	RETURN cardinality(changed);
+END
+$$;
+
+-- Returns whether a store has an online order that has not ended. HQ reads for its users with a role that has no right
+-- on `crm`.
+CREATE OR REPLACE FUNCTION trib.has_open_orders(of integer) RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	SELECT EXISTS (SELECT FROM crm.online_order WHERE node = of AND ask_at IS NOT NULL)
+$$;
+
+-- Returns whether an account or its kin have any online order; see above for the role.
+CREATE OR REPLACE FUNCTION trib.has_online_orders(of uuid) RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	SELECT EXISTS (SELECT FROM crm.online_order WHERE account = ANY (trib.kin(of)))
+$$;
+
+-- ---- suggestions ----
+
+-- Returns the articles that are most often in a member's last 20 sales of a year, as [{sku, times, name}]: at most ten,
+-- and none if the member has turned that off. A sale's lines (3) have their sku (1).
+CREATE OR REPLACE FUNCTION book.usual_articles(of uuid) RETURNS jsonb
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+	sale integer := trib.kind_no('sale');
+BEGIN
+	IF NOT trib.sees_chain() OR EXISTS (SELECT FROM crm.no_suggestions WHERE account = ANY (kin))
+		OR EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (kin))
+	THEN
+		RETURN '[]';
+	END IF;
+	RETURN (
+		WITH sales AS MATERIALIZED (
+			SELECT e.at, e.bytes
+			FROM unnest(kin) k
+			CROSS JOIN LATERAL (SELECT * FROM trib.account_entry j WHERE j.of = k OFFSET 0) e
+			WHERE e.kind = sale AND e.business_day > current_date - 365
+			ORDER BY e.at DESC
+			LIMIT 20
+		), counted AS (
+			SELECT trib.field_of(line, 1) AS sku, count(DISTINCT at) AS times, max(at) AS last_at
+			FROM sales, trib.fields_of(trib.field_of(bytes, sale), 3) line
+			GROUP BY 1
+		)
+		SELECT coalesce(jsonb_agg(jsonb_build_object(
+			'sku', sku, 'times', times, 'name', jsonb_build_object('zh', name, 'en', coalesce(name_en, name))
+		) ORDER BY times DESC, last_at DESC, sku), '[]')
+		FROM (
+			SELECT a.sku, a.name, a.name_en, times, last_at
+			FROM counted c
+			CROSS JOIN LATERAL (
+				SELECT * FROM trib.article WHERE sku = trib.ascii_of(c.sku) ORDER BY store LIMIT 1
+			) a
+			WHERE NOT a.is_option
+			ORDER BY times DESC, last_at DESC, a.sku
+			LIMIT 10
+		) usual
+	);
+END
+$$;
+
+-- Returns book.menu() with what the store's board has reported, and with how many orders are `ahead`; or null.
+CREATE OR REPLACE FUNCTION crm.menu(of text, at timestamptz) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	menu jsonb := book.menu(of, at);
+	its_node integer := menu->'node';
+BEGIN
+	RETURN menu || coalesce((SELECT to_jsonb(b) FROM crm.board b WHERE node = its_node), '{}') || (
+		SELECT jsonb_build_object('ahead', count(*))
+		FROM crm.online_order
+		WHERE node = its_node AND ask_at IS NOT NULL AND state IN ('placed', 'preparing') AND due_at <= at
+	);
 END
 $$;

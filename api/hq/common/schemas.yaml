@@ -11,7 +11,7 @@ components:
           type: string
           description: >-
             `entry.` and the kind of an entry, `member.stage_changed`, `member.forgotten`, `feedback.received`,
-            `appointment.changed` or `renewal.due`. Ignore types that you do not know.
+            `appointment.changed`, `order.changed` or `renewal.due`. Ignore types that you do not know.
         timestamp:
           type: string
           format: date-time
@@ -324,6 +324,7 @@ components:
             codes: {type: array, items: {type: string}}
             referral_count: {type: integer}
             is_referred: {type: boolean}
+        online_orders: {type: array, items: {$ref: '#/components/schemas/OnlineOrder'}}
         sign_ins: {type: array, items: {$ref: '#/components/schemas/MemberSignIn'}}
         survey_answers:
           type: array

@@ -1,5 +1,77 @@
-# Online orders: what trib-crm and the hosts exchange through HQ.
+# Online orders: their lists, and what trib-crm and the hosts exchange through HQ.
 paths:
+  /v1/crm/orders:
+    get:
+      operationId: listOnlineOrders
+      tags: [CRM]
+      summary: List the online orders that were paid, the newest first
+      description: They lack `account` and `note`. A user with a scope gets those of their stores.
+      x-title: [查看线上订单, List online orders]
+      x-rights: [stores]
+      x-flags: [regional]
+      x-crm-statement: list_orders
+      parameters:
+        - name: state
+          in: query
+          schema: {type: string, enum: [unpaid, placed, preparing, ready, collected, uncollected, cancelled, closed]}
+        - {name: store, in: query, schema: {type: string, format: store}}
+        - {name: cursor, in: query, schema: {type: string, minLength: 1, maxLength: 26}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items, next, as_of, counts]
+                properties:
+                  items: {type: array, items: {$ref: '#/components/schemas/OnlineOrder'}}
+                  next: {type: [string, 'null']}
+                  as_of: {type: string, format: date-time}
+                  counts:
+                    type: object
+                    description: For each state, the orders that are open, or at most 24 hours old.
+                    additionalProperties: {type: integer}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
+  /v1/crm/accounts/{account}/orders:
+    get:
+      operationId: listAccountOrders
+      tags: [CRM]
+      summary: List a member's online orders, and the articles that they buy most often
+      x-title: [查看会员的线上订单和偏好, Read a member’s orders and preferences]
+      x-rights: [cards]
+      x-flags: [logged]
+      x-crm-handler: call_list_account_orders
+      parameters:
+        - {$ref: '#/components/parameters/accountInPath'}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 5000, default: 20}}
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items, usual, wants_suggestions]
+                properties:
+                  items: {type: array, items: {$ref: '#/components/schemas/OnlineOrder'}}
+                  wants_suggestions: {type: boolean, description: Otherwise `usual` is empty.}
+                  usual:
+                    type: array
+                    description: The articles that are in most of the member's last 20 sales, in any store.
+                    items:
+                      type: object
+                      required: [sku, times, name]
+                      properties:
+                        sku: {type: string}
+                        times: {type: integer}
+                        name: {type: object, additionalProperties: {type: string}}
+        4XX: {$ref: '#/components/responses/Refused'}
+        5XX: {$ref: '#/components/responses/Failed'}
+
   /v1/crm/order-notices:
     post:
       operationId: sendOrderNotices
@@ -102,6 +174,34 @@ x-crm-paths:
 
 components:
   schemas:
+    OnlineOrder:
+      type: object
+      required: [number, store, state, lines, payable, refunded, created_at]
+      properties:
+        number: {type: string, description: Its `order_no` in the books.}
+        store: {type: string}
+        account: {type: [string, 'null']}
+        state: {enum: [sending, unpaid, placed, preparing, ready, collected, uncollected, cancelled, closed]}
+        reason: {type: [string, 'null'], description: Why it is cancelled or closed.}
+        txn: {type: [string, 'null']}
+        pickup_no: {type: [integer, 'null'], description: 18 shows as W018.}
+        lines:
+          type: array
+          description: '`sku`, `qty` in pieces, `amount` at shelf prices, and `name`. An `option` follows its drink.'
+          items: {type: object, additionalProperties: true}
+        note: {type: [string, 'null']}
+        wallet: {type: [string, 'null']}
+        is_gift: {type: boolean, description: Points pay for it.}
+        is_later: {type: boolean, description: The customer has chosen its time.}
+        payable: {type: integer}
+        refunded: {type: integer}
+        points_used: {type: integer}
+        created_at: {type: string, format: date-time}
+        pickup_at: {type: [string, 'null'], format: date-time}
+        due_at: {type: [string, 'null'], format: date-time, description: When the store must start it.}
+        started_at: {type: [string, 'null'], format: date-time}
+        ready_at: {type: [string, 'null'], format: date-time}
+        ended_at: {type: [string, 'null'], format: date-time}
     OnlineOrderNumber:
       type: string
       minLength: 26

@@ -7,6 +7,7 @@ import { mistake, openForm } from '../parts/form.js'
 import { storeName } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { download } from '../parts/save.js'
+import { Preferences } from '../service/ordering/orders.js'
 import { may, user } from '../session.js'
 import { unlessDone } from './changes.js'
 import { SignIns } from './sign-ins.js'
@@ -189,5 +190,6 @@ export const Profile = ({ data, reload }) => html`<section class="card profile">
   </div>
   ${!data.member && html`<p class="nothing">${whyEmpty(data.profile)}</p>`}
   <dl class="facts">${factsOf(data).map(([name, value]) => html`<dt>${name}</dt><dd>${value ?? '—'}</dd>`)}</dl>
+  ${data.member && user.value.has_crm && html`<${Preferences} key=${'p' + data.account} account=${data.account} />`}
   ${data.member && user.value.has_crm && html`<${SignIns} key=${data.account} account=${data.account} />`}
 </section>`

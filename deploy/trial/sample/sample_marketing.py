@@ -35,6 +35,8 @@ TEMPLATES = {
     "notice-refunded": ("Your refund", "We have refunded ¥{amount} of your online payment."),
     "notice-phone-changed": ("Your new number", "Your phone number was changed. If that was not you, please call us."),
     "appointment-cancelled": ("Your appointment", "Your appointment at {store} on {last_day} at {time} is cancelled."),
+    "order-ready": ("Ready to collect", "Your order {number} at {store} is ready."),
+    "order-cancelled": ("Your order", "We are sorry: your order {number} at {store} is cancelled, and refunded."),
     "package-receipt": ("Your package", "You have used {uses} of {package} at {store}, and have {uses_left} left."),
     **dict.fromkeys(("renewal-notice", "renewal-paid", "renewal-failed", "renewal-ended")),  # these exist in English
 }

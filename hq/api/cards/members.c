@@ -307,6 +307,9 @@ static void complete_export(struct call *c)
 	} else if (json_is_null(json_object_get(c->state, "tickets"))) {
 		call_set_text(c, "awaited", "tickets");
 		snprintf(path, sizeof(path), "/v1/crm/tickets?limit=1000&account=%s", account);
+	} else if (json_is_null(json_object_get(c->state, "online_orders"))) {
+		call_set_text(c, "awaited", "online_orders");
+		snprintf(path, sizeof(path), "/v1/crm/accounts/%s/orders?limit=5000", account);
 	} else {
 		call_reply(c, json_incref(c->state));
 		return;

@@ -1,10 +1,12 @@
-// The page on which an owner sets up online orders.
+// The page on which an owner sets up online orders, and follows them.
 import { html } from '../../libraries.js'
 import { t } from '../../language.js'
 import { get, getPages, load } from '../../api.js'
 import { withNames } from '../../parts/names.js'
 import { More, Page } from '../../parts/page.js'
+import { route } from '../../route.js'
 import { may } from '../../session.js'
+import { OnlineOrders } from './orders.js'
 import { OrderingStores } from './stores.js'
 
 export const orderingTitle = () => t('线上点单', 'Online ordering')
@@ -36,8 +38,13 @@ export const Ordering = {
         )}
       </p>
       <${OrderingStores} items=${items} reload=${state.reload} />
-      ${next && html`<${More} show=${more} />`}`
+      ${next && html`<${More} show=${more} />`}
+      <${OnlineOrders}
+        key=${[route.query.state, route.query.store].join()}
+        filters=${{ state: route.query.state, store: route.query.store }}
+      />`
+    const actions = () => may('rules') && html`<a href="#/posters?for=ordering">${t('点单海报', 'Posters')}</a>`
 
-    return () => html`<${Page} title=${orderingTitle()} of=${state}>${{ default: content }}<//>`
+    return () => html`<${Page} title=${orderingTitle()} of=${state}>${{ default: content, actions }}<//>`
   },
 }
