@@ -116,8 +116,8 @@ components:
     Lane:
       type: integer
       minimum: 1
-      maximum: 9999
-      description: A till's number in its store.
+      maximum: 10000
+      description: A till's number in its store, up to 9999. The built-in lane of online orders is 10000.
 
     Pin:
       type: string
