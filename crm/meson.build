@@ -75,6 +75,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/card/history.c',
   'io/page/card/home.c',
   'io/page/card/lost_card.c',
+  'io/page/card/news.c',
   'io/page/card/pass.c',
   'io/page/card/terms.c',
   'io/page/common/admission.c',

@@ -167,6 +167,8 @@ static void run(struct page_request *r)
 		page_admit_reception(r);
 	else if (!r->has_entered_code || (is_post(r) && r->route->access == ACCESS_NONE))
 		admit(r);
+	else if (http_has_query(r->req, "watch") && !page_admit_watch(r))
+		page_send(r, 204, "text/plain", "");
 	else
 		use_session(r);
 }

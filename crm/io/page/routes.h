@@ -112,6 +112,9 @@ page_handler page_admit_reception;
 /* The first page for a browser with ACCESS_ACCOUNT. */
 page_handler page_show_account;
 
+/* The same for the script, which gets 204 while that page would show nothing new. */
+page_handler page_watch_account;
+
 /* Ask HQ for the accounts of the request's number. `next` gets the row of the statement `accounts` in sign_in.sql. */
 void page_find_accounts(struct page_request *r, page_rows_handler *next);
 

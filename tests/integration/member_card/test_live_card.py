@@ -1,6 +1,9 @@
 """The first page in Chromium while time passes and the line fails. The tests move the page's clock, and never wait for
 its intervals."""
 
+import html
+import re
+
 import pytest
 
 from console_case import open_browser
@@ -84,7 +87,8 @@ class LiveCard(PageCase):
 
     def test_a_page_waits_while_a_field_has_the_focus_and_keeps_what_was_typed(self):
         self.open_card(self.card())
-        self.js("""document.querySelector('main').insertAdjacentHTML('afterbegin', '<input name=note>')
+        self.js("""delete document.body.dataset.watch
+            document.querySelector('main').insertAdjacentHTML('afterbegin', '<input name=note>')
             window.fetch = async () => (fetches++, new Response('<body><p>new</p><input name=note>'))""")
         self.phone.find("input").send_keys("少冰")
 
@@ -94,6 +98,33 @@ class LiveCard(PageCase):
         self.assertTrue(waited)
         wait_until(lambda: "new" in self.text())
         self.assertEqual(self.phone.find("input").get_property("value"), "少冰")
+
+    def test_a_payment_is_confirmed_without_a_reload_and_without_a_pass(self):
+        self.open_card(self.card(33000), has_pass=False)
+
+        self.till("/v1/sales", {"card_no": self.code(), "amount": 4345, "pin": PIN})
+
+        wait_until(lambda: "已付 ¥43.45，余额 ¥286.55" in self.text())
+        self.phone.look("paid")
+
+    def test_the_script_gets_no_page_while_nothing_has_changed(self):
+        visitor = self.sign_in(self.card(5000))
+        self.chain.wait_at_rest()
+        watch = html.unescape(re.search('data-watch="([^"]*)"', visitor.get("/").html)[1])
+
+        self.assertEqual(visitor.get(watch).status, 204)
+
+    def test_a_cancelled_sale_is_not_confirmed(self):
+        member = self.card(5000)
+        visitor = self.sign_in(member)
+        sale = self.till("/v1/sales", {"card_no": member["card_no"], "amount": 125, "pin": PIN})
+        wait_until(lambda: "Paid ¥1.25" in visitor.get("/?seen=other").text)
+
+        self.chain.till("0101", "POST", f"/v1/orders/{sale['order_no']}/cancel",
+                        {"verb": "sale", "card_no": member["card_no"]})
+        self.chain.wait_booked()
+
+        self.assertNotIn("role=status", visitor.get("/?seen=other").html)
 
     def test_a_session_s_end_removes_the_code(self):
         self.open_card(self.card()).post("/sign-out")

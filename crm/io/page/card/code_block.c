@@ -95,9 +95,9 @@ static void add_reload(struct page_request *r)
 {
 	const char *given = http_query(r->req, "reload");
 	long n = given != NULL && page_is_digits(given, 1, 2) ? strtol(given, NULL, 10) : 0;
-	char path[32];
+	char path[64];
 
-	snprintf(path, sizeof(path), "/?reload=%ld", n + 1);
+	snprintf(path, sizeof(path), "/?reload=%ld&seen=%s", n + 1, r->seen);
 	page_refresh_from(r, n < RELOADS_MAX ? RELOAD_S : 0, path);
 	html(r, " · <a href=/>%s</a>", tr(r, "刷新", "Reload"));
 }

@@ -4,8 +4,10 @@
 
 #include "common/io/json_text.h"
 #include "crm/io/hq_client.h"
+#include "crm/io/messages/contact_key.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/card/code_block.h"
+#include "crm/io/page/card/news.h"
 #include "crm/io/page/benefits/coupons.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
@@ -291,6 +293,9 @@ static void add_account(struct page_request *r)
 {
 	const json_t *paused = find_paused(r);
 
+	r->has_script = true;
+	snprintf(r->frame.watch_path, sizeof(r->frame.watch_path), "/?watch&seen=%s", r->seen);
+	news_add(r, r->kept);
 	add_card(r);
 	if (paused != NULL)
 		add_pause(r, paused);
@@ -324,13 +329,36 @@ static void show_account(struct page_request *r)
 	page_reply(r, tr(r, "我的账户", "My account"));
 }
 
-static void on_offers(struct page_request *r)
+/* Whether the account has changed since the page from which the browser comes. */
+static bool has_changed(const struct page_request *r)
+{
+	const char *seen = http_query(r->req, "seen");
+
+	return seen != NULL && strcmp(seen, r->seen) != 0;
+}
+
+static void on_news(struct page_request *r)
 {
 	show_with_name(r, show_account);
 }
 
+static void on_offers(struct page_request *r)
+{
+	if (has_changed(r))
+		news_fetch(r, on_news);
+	else
+		on_news(r);
+}
+
+static void keep_digest(struct page_request *r, const PGresult *rows)
+{
+	snprintf(r->seen, sizeof(r->seen), "%.16s",
+		 contact_key_hash("seen", pg_text(rows, 0, 0)).hex);
+}
+
 static void on_account(struct page_request *r, const PGresult *rows)
 {
+	keep_digest(r, rows);
 	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	offers_load_from(r, pg_text(rows, 0, 1), on_offers);
 }
@@ -340,6 +368,21 @@ void page_show_account(struct page_request *r)
 	page_read_on(r->d->first_page, GATHER_MS, r,
 		     "SELECT crm.first_page($1, $2), book.offer_reader($1, $2)", 2,
 		     (const char *const[]){ r->account_hex, r->now }, on_account);
+}
+
+static void on_watched(struct page_request *r, const PGresult *rows)
+{
+	keep_digest(r, rows);
+	if (has_changed(r))
+		code_block_fetch(r, page_show_account);
+	else
+		page_send(r, 204, "text/plain", "");
+}
+
+void page_watch_account(struct page_request *r)
+{
+	page_read_on(r->d->first_page, GATHER_MS, r, "SELECT crm.first_page($1, $2)", 2,
+		     (const char *const[]){ r->account_hex, r->now }, on_watched);
 }
 
 /* ---- Me ---- */

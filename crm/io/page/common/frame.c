@@ -156,6 +156,8 @@ static void add_body(struct page_request *r)
 	html(r, "<body%s", r->frame.is_tinted ? " class=tinted" : "");
 	if (r->frame.is_refreshed)
 		html(r, " data-refresh=%s data-url=\"%s\"", seconds, path);
+	if (r->frame.watch_path[0] != '\0')
+		html(r, " data-watch=\"%s\"", r->frame.watch_path);
 	html(r, ">");
 }
 

@@ -2,8 +2,12 @@
 /* The build removes indentation and each comment that is on one line. */
 const TIMEOUT_MS = 10000
 const RETRY_MS = 5000
+const WATCH_MS = 3000
+const WATCH_FOR_MS = 600000
 const edited = new Set()
 let shownAt = Date.now()
+let openedAt = shownAt
+let askedAt = shownAt
 let retryAt = 0
 let isFetching = false
 
@@ -24,7 +28,7 @@ function show(page) {
 
 /* A redirect may lead to another site, so the browser itself must follow it. */
 async function load(url) {
-  const askedAt = Date.now()
+  askedAt = Date.now()
   const abort = new AbortController()
   const timer = setTimeout(() => abort.abort(), TIMEOUT_MS)
   isFetching = true
@@ -46,15 +50,17 @@ async function load(url) {
 
 /* Timers stop while a phone sleeps, so each tick reads the clock. */
 function tick(hasReturned) {
-  const { refresh, url } = document.body.dataset
+  const { refresh, url, watch } = document.body.dataset
   const ageS = (Date.now() - shownAt) / 1000
   for (const element of document.querySelectorAll('[data-seconds]')) {
     element.hidden = ageS >= element.dataset.seconds
     element.nextElementSibling.hidden = !element.hidden
   }
+  if (hasReturned) openedAt = Date.now()
   if (document.hidden || isFetching || isTyping() || (Date.now() < retryAt && !hasReturned)) return
   if (hasReturned && refresh && ageS >= 1) load(location.href)
   else if (refresh > 0 && ageS >= refresh) load(url || location.href)
+  else if (watch && Date.now() - askedAt >= WATCH_MS && Date.now() - openedAt < WATCH_FOR_MS) load(watch)
 }
 
 addEventListener('input', event => edited.add(event.target))

@@ -24,6 +24,8 @@
 #define STORE_CALLS_BURST 60
 #define WECHAT_CALLS_PER_S 100 /* one network gets 2 */
 #define WECHAT_CALLS_BURST 60
+#define WATCHES_PER_S 50 /* a quarter of the first pages that two cores serve; one number gets 1 */
+#define WATCHES_BURST 20
 #define FAILURE_LOG_US UINT64_C(10000000)
 
 struct page_hash page_hash(const char *purpose, const char *text)
@@ -234,6 +236,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	json_decref(r->kept);
 	json_decref(r->offer_reader);
 	json_decref(r->member_code);
+	json_decref(r->news);
 	json_decref(r->promises);
 	sodium_memzero(r, sizeof(*r));
 	free(r);
@@ -392,6 +395,16 @@ bool page_admit_wechat_call(const struct page_request *r)
 		 contact_key_hash("calls", page_client_range(r, HTTP_RANGE_NETWORK, range)).hex);
 	return take_call(&by_network[strtoul(digits, NULL, 16)], 500000, WECHAT_CALLS_BURST) &&
 	       take_call(&all, 1000000 / WECHAT_CALLS_PER_S, WECHAT_CALLS_BURST);
+}
+
+bool page_admit_watch(const struct page_request *r)
+{
+	static uint64_t all, by_number[1 << 16];
+	char digits[5];
+
+	snprintf(digits, sizeof(digits), "%.4s", contact_key_hash("calls", r->phone).hex);
+	return take_call(&by_number[strtoul(digits, NULL, 16)], 1000000, WATCHES_BURST) &&
+	       take_call(&all, 1000000 / WATCHES_PER_S, WATCHES_BURST);
 }
 
 void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,

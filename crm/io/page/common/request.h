@@ -38,6 +38,7 @@ struct page_frame {
 	bool is_refreshed; /* this and the next two are set by page_refresh_from() */
 	unsigned refresh_s;
 	char refresh_path[64];
+	char watch_path[64]; /* the script asks it every few seconds; 204 means no change */
 };
 
 struct page_request;
@@ -75,6 +76,8 @@ struct page_request {
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */
 	json_t *member_code; /* HQ's answer to code_block_fetch(); owned, or NULL */
+	json_t *news; /* the item of news_fetch(); owned, or NULL */
+	char seen[17]; /* a digest of what the first page shows */
 	char text[32];
 	unsigned n_tries;
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
@@ -189,6 +192,9 @@ bool page_admit_store_call(struct page_request *r);
 /* Count a call to WeChat for a browser without a session. WeChat limits the chain's calls, and payments need them too.
  * False: there were too many, in all or from this network. */
 bool page_admit_wechat_call(const struct page_request *r);
+
+/* Count a script's question whether its page has changed. False: there were too many, in all or for this number. */
+bool page_admit_watch(const struct page_request *r);
 
 /* Count a call, and make it as till_client_call() does, with the request as the context. */
 void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,

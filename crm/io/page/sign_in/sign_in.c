@@ -284,7 +284,9 @@ static void ask_for_number(struct page_request *r)
 
 void page_show_first(struct page_request *r)
 {
-	if (r->access == ACCESS_ACCOUNT)
+	if (r->access == ACCESS_ACCOUNT && http_has_query(r->req, "watch"))
+		page_watch_account(r);
+	else if (r->access == ACCESS_ACCOUNT)
 		code_block_fetch(r, page_show_account);
 	else if (r->access == ACCESS_NUMBER)
 		page_find_accounts(r, on_accounts);
