@@ -103,6 +103,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/reception/reception_day.c',
   'io/page/reception/reception_lists.c',
   'io/page/reception/reception_members.c',
+  'io/page/sign_in/help.c',
   'io/page/sign_in/registration.c',
   'io/page/sign_in/sign_in.c',
   'io/page/sign_in/stores.c',

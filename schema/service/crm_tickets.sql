@@ -13,8 +13,9 @@ LANGUAGE sql AS $$
 	)::crm.new_event])
 $$;
 
--- Opens a ticket, and returns its id. A request of the kind `not_my_account` or `erasure` has no text. Returns the id
--- of an equal ticket that is not closed instead, and null if the member has five others.
+-- Opens a ticket, and returns its id. A request of the kind `not_my_account` or `erasure` has no text, nor has one for
+-- `access` from somebody who could not sign in. Returns the id of an equal ticket that is not closed instead, and null
+-- if the member has five others.
 CREATE OR REPLACE FUNCTION crm.open_ticket(
 	of_account uuid, its_kind text, its_store text, sealed bytea, its_digest bytea, at timestamptz
 )

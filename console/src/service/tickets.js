@@ -17,6 +17,13 @@ const LATE_MS = 48 * 3_600_000
 
 /* What to do about a ticket that has no text. */
 const ADVICE = {
+  access: ({ messages }) =>
+    messages[0]?.author !== null &&
+    t(
+      '提交人只验证了手机号，未能登录，也看不到回复。号码可能已换了机主，请致电核实身份后再重设密码。',
+      'Its author has only shown that they have the number, and cannot sign in or read a reply. ' +
+        'The number may have a new owner, so call it and check who answers before you reset the PIN.',
+    ),
   not_my_account: () =>
     t(
       '此手机号的现任机主表示这不是其账户。请联系会员，更正或删除手机号。',
@@ -41,7 +48,7 @@ const subject = ({ kind, score }) => word('ticket', kind) + (score ? t(`：${sco
 const Conversation = ({ of: ticket }) => html`<div class="free-text">
   <b>${subject(ticket)}</b>
   <small>#${ticket.id} · ${local(ticket.opened_at)}</small>
-  <p>${ticket.payment ? refundAdvice(ticket) : ADVICE[ticket.kind]?.()}</p>
+  <p>${ticket.payment ? refundAdvice(ticket) : ADVICE[ticket.kind]?.(ticket)}</p>
   ${ticket.messages.map(
     ({ at, author, text }) => html`<p>
       <small>${local(at)} · ${author ? userName(author) : t('会员', 'Member')}</small>

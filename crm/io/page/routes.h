@@ -22,6 +22,8 @@ struct page_route {
 	X("POST", "/proof", page_check_proof, ACCESS_NUMBER_BY_SMS) \
 	X("GET", "/not-mine", page_show_not_mine, ACCESS_NUMBER_BY_SMS) \
 	X("POST", "/not-mine", page_disown, ACCESS_NUMBER_BY_SMS) \
+	X("GET", "/help", page_show_help, ACCESS_NONE) \
+	X("POST", "/help", page_ask_for_help, ACCESS_NUMBER_BY_SMS) \
 	X("POST", "/sign-out", page_sign_out, ACCESS_NONE) \
 	X("GET", "/pass", page_show_pass, ACCESS_ACCOUNT_UNBLOCKED) \
 	X("POST", "/pass", page_get_pass, ACCESS_ACCOUNT_UNBLOCKED) \

@@ -399,6 +399,22 @@ class SignIn(PageCase):
         self.call("POST", "/v1/cards/replace", {"card_no": "80012345", "new_card_no": "80019945", **why})
         self.assertEqual([is_proof(digits) for digits in ("2345", "9945")], [False, True])
 
+    def test_a_member_without_card_and_pin_gets_the_stores_numbers_and_a_ticket(self):
+        self.chain.tribctl("store", "set", "0101", "--phone", "0571-5550 0101", "--reason", "a test")
+        member, anybody = self.card(), Visitor(self.public)
+        visitor, stranger = self.prove_number(member["phone"]), self.prove_number(self.new_phone())
+
+        pages = visitor.get(visitor.get("/").link("Forgot my PIN")), anybody.get(anybody.get("/").link("Cannot sign"))
+        anybody.post("/sign-in", phone=member["phone"])
+        anybody.post("/help")
+        before = self.requests(member)
+        sent = [who.post("/help") for who in (visitor, visitor, stranger)]
+
+        self.assertEqual([("tel:057155500101" in page.html, "call me" in page.text) for page in pages],
+                         [(True, True), (True, False)])
+        self.assertEqual([(page.status, "will call" in page.text) for page in sent], [(200, True)] * 2 + [(404, False)])
+        self.assertEqual((before, self.requests(member)), ([], ["access"]))
+
     def test_not_my_account_stops_its_messages_and_allows_a_registration(self):
         member = self.card(5000)
         visitor = self.prove_number(member["phone"])

@@ -58,9 +58,10 @@ static void show_number(struct page_request *r)
 	html_field(r, "phone", tr(r, "手机号", "Mobile number"), typed,
 		   "type=tel required maxlength=20 autocomplete=tel-national");
 	html_end_form(r, tr(r, "获取验证码", "Send me a code"));
-	html(r, "</section><section>");
+	html(r, "</section><section class=list>");
 	html_link_row(r, "/stores", ICON_LOCATION,
 		      tr(r, "门店与营业时间", "Stores and opening hours"), NULL);
+	html_link_row(r, "/help", ICON_CHAT, tr(r, "无法登录？", "Cannot sign in?"), NULL);
 	html(r, "</section>");
 	page_reply(r, tr(r, "会员登录", "Sign in"));
 }
@@ -310,7 +311,8 @@ void page_show_proof(struct page_request *r)
 		r, "pin", tr(r, "或支付密码", "Or your PIN"), "",
 		"type=password inputmode=numeric pattern=[0-9]{4,12} maxlength=12 autocomplete=off");
 	html_end_form(r, tr(r, "确认", "Continue"));
-	html(r, "</section>");
+	html(r, "<a class=\"button minor\" href=/help>%s</a></section>",
+	     tr(r, "忘记密码", "Forgot my PIN"));
 	add_links(r, "/not-mine", tr(r, "这不是我的账户", "This is not my account"));
 	r->frame.is_tinted = true;
 	page_reply(r, tr(r, "确认身份", "Confirm that it is you"));

@@ -11,6 +11,7 @@
 #include "crm/io/page/sign_in/stores.sql.h"
 
 #define PAGE_STORES 20
+#define FIRST_STORES 5
 #define DAY_MIN 1440
 #define DIGITS "0123456789"
 #define CHOICES_MAX 200 /* as in the statement `choices` */
@@ -138,16 +139,39 @@ static void on_stores(struct page_request *r, const PGresult *rows)
 	page_reply(r, tr(r, "门店", "Stores"));
 }
 
-void page_show_stores(struct page_request *r)
+/* Reads one store more than will be shown. */
+static void read_stores(struct page_request *r, int n_shown, page_rows_handler *next)
 {
 	bool is_member = r->access == ACCESS_ACCOUNT;
 	char limit[16];
 
-	snprintf(limit, sizeof(limit), "%d", PAGE_STORES + 1);
+	snprintf(limit, sizeof(limit), "%d", n_shown + 1);
 	page_query(r, list_stores_sql, 4,
 		   (const char *const[]){ is_member ? r->account_hex : NULL, search_of(r),
 					  skip_of(r), limit },
-		   on_stores);
+		   next);
+}
+
+void page_show_stores(struct page_request *r)
+{
+	read_stores(r, PAGE_STORES, on_stores);
+}
+
+void stores_read_first(struct page_request *r, page_rows_handler *next)
+{
+	read_stores(r, FIRST_STORES, next);
+}
+
+void stores_add_first(struct page_request *r, const PGresult *rows)
+{
+	if (PQntuples(rows) == 0)
+		return;
+	html(r, "<section class=list>");
+	for (int i = 0; i < PQntuples(rows) && i < FIRST_STORES; i++)
+		add_store(r, rows, i);
+	if (PQntuples(rows) > FIRST_STORES)
+		html_link_row(r, "/stores", ICON_LOCATION, tr(r, "更多门店", "More stores"), NULL);
+	html(r, "</section>");
 }
 
 /* ---- a new member's store ---- */

@@ -12,6 +12,10 @@ struct store_hours {
  * book.premises(), as PostgreSQL or JSON writes it. Yesterday's hours count until their closing. */
 struct store_hours stores_hours_today(const struct page_request *r, const char *hours);
 
+/* A step that reads the first few stores of the list, and a function that writes its rows with a link to the others. */
+void stores_read_first(struct page_request *r, page_rows_handler *next);
+void stores_add_first(struct page_request *r, const PGresult *rows);
+
 /* If the request is for a poster's address, keep its store in a cookie, which outlasts the sign-in. */
 void stores_remember_poster(struct page_request *r);
 
