@@ -74,7 +74,6 @@ class PhoneAtCounter(PaymentCase):
     def register(self, number):
         self.phone.submit("/sign-in", phone=number)
         self.enter_sms("/code", number)
-        self.phone.follow("/register")
         self.phone.find("[name=pass]").click()
         self.phone.look("register")
         self.phone.submit("/register", name="林悦", pin=PIN, pin_again=PIN)
@@ -124,7 +123,9 @@ class PhoneAtCounter(PaymentCase):
         phone, number = self.phone, self.new_phone()
         wait_until(lambda: "入会即送" in self.visit("/?store=0101"), every=0.5)
         self.register(number)
-        wait_until(lambda: "新客见面礼" in self.visit("/coupons"), every=0.5)
+        wait_until(lambda: phone.driver.execute_script(  # without a reload
+            "return document.querySelector('.figures [href=\"/coupons\"] b')?.innerText") == "1", every=0.5)
+        self.assertIn("新客见面礼", self.visit("/coupons"))
         self.assertNotIn("付款需输入密码", self.visit("/"))
         phone.follow("/top-up")
         phone.submit("/pay", other_amount="600")

@@ -86,7 +86,6 @@ class InChromium(PaymentCase):
             number = self.new_phone()
             self.enter_code(number, phone.look)
             phone.look("welcome")
-            phone.follow("/register")
             phone.submit("/register", name="李静", pin=PIN, pin_again="1234")
             phone.look("registration")
             phone.submit("/register", pin=PIN, pin_again=PIN, consent="yes")

@@ -399,6 +399,20 @@ class SignIn(PageCase):
         self.call("POST", "/v1/cards/replace", {"card_no": "80012345", "new_card_no": "80019945", **why})
         self.assertEqual([is_proof(digits) for digits in ("2345", "9945")], [False, True])
 
+    def test_one_button_sends_the_code_again_and_the_code_leads_a_stranger_to_the_form(self):
+        visitor, phone = Visitor(self.public), self.new_phone()
+        self.ask_code(visitor, phone)
+        self.set_time(13)
+
+        again = visitor.post("/sign-in", again="yes")
+        wait_until(lambda: len(self.codes(phone)) == 2)
+        form = visitor.post("/code", code=self.codes(phone)[-1])
+
+        self.assertRegex(again.text, "sent a new code.*Send it again")
+        self.assertEqual(form.path, "/register")
+        self.assertNotRegex(form.html, "/renewal|/messages")
+        self.assertEqual(Visitor(self.public).post("/sign-in", again="yes").status, 400)
+
     def test_a_member_without_card_and_pin_gets_the_stores_numbers_and_a_ticket(self):
         self.chain.tribctl("store", "set", "0101", "--phone", "0571-5550 0101", "--reason", "a test")
         member, anybody = self.card(), Visitor(self.public)
@@ -425,7 +439,7 @@ class SignIn(PageCase):
         visitor.post("/register", name="李静", pin=PIN, pin_again=PIN)
 
         self.assertIn("Confirm that it is you", refused.text)
-        self.assertIn("has no account", page.text)
+        self.assertEqual(page.path, "/register")
         self.assertEqual(self.send([member], NOTE), [("skipped", "opted_out")])
         self.assertEqual(self.requests(member), ["not_my_account"])
         wait_until(lambda: "Balance ¥0.00" in visitor.get("/").text)

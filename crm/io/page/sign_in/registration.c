@@ -28,12 +28,24 @@ static bool may_register(const struct page_request *r)
 	return r->access == ACCESS_NUMBER && till_client_is_configured(r->d);
 }
 
+/* A member who has given a store another number must not open a second account by mistake. */
+static void add_other_ways(struct page_request *r)
+{
+	html(r, "<nav><a href=/help>%s</a></nav>",
+	     tr(r, "已有会员卡，但留的是别的号码？", "Have a card with another number?"));
+	html_button(r, "/sign-out", NULL, NULL, tr(r, "换一个手机号", "Use another number"));
+}
+
 static void show_form(struct page_request *r, const PGresult *stores)
 {
+	char phone[MEMBER_PHONE_MAX + 1];
+
+	member_phone_mask(r->phone, phone);
 	(void)stores_check_choice(r, stores);
 	promises_add_welcome(r);
 	html_begin_form(r, "/register");
 	html(r, "<section class=\"list fields\">");
+	html(r, "<p class=row><span>%s</span>%s</p>", tr(r, "手机号", "Number"), phone);
 	stores_add_field(r, stores);
 	profile_add_fields(r, r->kept);
 	html_field(r, "pin", tr(r, "支付密码", "Choose a PIN"), "",
@@ -53,6 +65,7 @@ static void show_form(struct page_request *r, const PGresult *stores)
 	     tr(r, "《隐私政策》", "Privacy notice"), tr(r, "《会员卡章程》", "Terms of the card"));
 	notice_add_field(r);
 	html_end_form_in_bar(r, tr(r, "同意隐私政策并入会", "Accept privacy notice and join"));
+	add_other_ways(r);
 	page_reply(r, tr(r, "注册会员", "Registration"));
 }
 

@@ -75,7 +75,7 @@ static void on_code_added(struct page_request *r, const PGresult *rows)
 		return;
 	}
 	code_send_sms(r);
-	page_redirect(r, "/code");
+	page_redirect(r, page_has(r, "again", "yes") ? "/code?again" : "/code");
 }
 
 static void on_hq_reached(struct page_request *r, json_t *answer)
@@ -84,13 +84,19 @@ static void on_hq_reached(struct page_request *r, json_t *answer)
 	code_add(r, r->phone, on_code_added);
 }
 
-/* Nothing here asks whether the number has an account (CR16). The call to HQ only shows that HQ runs. */
-void page_send_code(struct page_request *r)
+/* The button that asks again keeps the cookie's number. */
+static bool read_number(struct page_request *r)
 {
 	char typed[MEMBER_PHONE_TYPED_MAX + 1];
 
-	if (!page_field(r, "phone", typed, sizeof(typed)) ||
-	    member_phone_parse(typed, r->phone) < 0 || !recipient_is_mainland_mobile(r->phone)) {
+	return page_has(r, "again", "yes") || (page_field(r, "phone", typed, sizeof(typed)) &&
+					       member_phone_parse(typed, r->phone) == 0);
+}
+
+/* Nothing here asks whether the number has an account (CR16). The call to HQ only shows that HQ runs. */
+void page_send_code(struct page_request *r)
+{
+	if (!read_number(r) || !recipient_is_mainland_mobile(r->phone)) {
 		page_set_error(r, 400, "请输入 11 位的中国大陆手机号。",
 			       "Enter a mobile number of mainland China, with 11 digits.");
 		promises_load(r, show_number);
@@ -109,6 +115,8 @@ void page_show_code(struct page_request *r)
 		page_redirect(r, "/");
 		return;
 	}
+	if (http_has_query(r->req, "again"))
+		html(r, "<p role=status>%s</p>", tr(r, "已重新发送。", "We have sent a new code."));
 	html(r,
 	     tr(r, "<section><p>请输入发送到 %s 的验证码，5 分钟内有效。</p>",
 		"<section><p>Enter the code for %s. It is valid for 5 minutes.</p>"),
@@ -116,12 +124,14 @@ void page_show_code(struct page_request *r)
 	html_begin_form(r, "/code");
 	code_add_field(r);
 	html_end_form(r, tr(r, "登录", "Sign in"));
+	html_button(r, "/sign-in", "again", "yes",
+		    tr(r, "没有收到？重新发送", "No code? Send it again"));
 	html(r, "<p><small>%s</small></p>",
 	     tr(r, "验证码只能在获取它的浏览器中使用。如果一直收不到，请换一个网络，或到门店办理。",
 		"A code works only in the browser that has asked for it. If none arrives, try another network, "
 		"or ask in a store."));
 	html(r, "</section><nav><a href=/>%s</a></nav>",
-	     tr(r, "没有收到？重新获取", "No code? Ask for a new one"));
+	     tr(r, "换一个手机号", "Use another number"));
 	r->frame.is_tinted = true;
 	page_reply(r, tr(r, "输入验证码", "Enter the code"));
 }
@@ -249,6 +259,7 @@ static void add_links(struct page_request *r, const char *path, const char *text
 	html_button(r, "/sign-out", NULL, NULL, tr(r, "退出登录", "Sign out"));
 }
 
+/* The chain has no ONLINE, so nobody can register here. */
 static void show_no_account(struct page_request *r)
 {
 	promises_add_welcome(r);
@@ -256,14 +267,8 @@ static void show_no_account(struct page_request *r)
 	     tr(r, "<section><p>手机号 %s 还没有会员账户。</p>",
 		"<section><p>The number %s has no account.</p>"),
 	     masked(r).text);
-	if (till_client_is_configured(r->d))
-		html(r, "<a class=button href=/register>%s</a>",
-		     tr(r, "注册成为会员", "Become a member"));
-	else
-		html(r, "<p>%s</p>",
-		     tr(r, "欢迎到任一门店办理会员。",
-			"You can become a member in any of our stores."));
-	html(r, "</section>");
+	html(r, "<p>%s</p></section>",
+	     tr(r, "欢迎到任一门店办理会员。", "You can become a member in any of our stores."));
 	add_links(r, "/proof", tr(r, "我已有会员卡", "I do have a card"));
 	page_reply(r, tr(r, "欢迎", "Welcome"));
 }
@@ -274,6 +279,8 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 		page_sign_in(r, pg_text(rows, 0, ACCOUNTS_KNOWN), go_home);
 	else if (!pg_null(rows, 0, ACCOUNTS_UNPROVED))
 		page_show_proof(r);
+	else if (till_client_is_configured(r->d))
+		page_redirect(r, "/register");
 	else
 		promises_load(r, show_no_account);
 }
