@@ -85,7 +85,7 @@ components:
 
     Posters:
       type: object
-      required: [items, can_register, next]
+      required: [items, can_register, gift, next]
       properties:
         items:
           type: array
@@ -99,4 +99,7 @@ components:
               phone: {type: [string, 'null']}
               url: {type: string, description: The text of its QR code.}
         can_register: {type: boolean, description: False without the store ONLINE.}
+        gift:
+          description: The welcome coupon in words, while the member's page promises it to whoever joins.
+          anyOf: [{$ref: '#/components/schemas/Text'}, {type: 'null'}]
         next: {type: [string, 'null']}

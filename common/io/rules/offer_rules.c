@@ -165,6 +165,16 @@ bool offer_is_for_type(const struct offer_reader *m, const struct rule_def *d)
 					allows(d, NAMES_ACCOUNT_TYPES, m->account_type);
 }
 
+const struct rule_def *offer_find_own_coupon(const struct offer_reader *m, const char *id)
+{
+	const struct rule_def *d = offer_find_coupon(m, id);
+
+	if (d == NULL || !offer_is_for_tier(m, d) || !offer_is_for_type(m, d) ||
+	    (d->first_purchase > 0 && m->has_bought))
+		return NULL;
+	return d;
+}
+
 bool offer_is_available(const struct offer_reader *m, const struct rule_def *d)
 {
 	return m->now_s >= d->starts_s && offer_is_for_tier(m, d) && offer_is_for_type(m, d) &&

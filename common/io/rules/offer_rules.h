@@ -34,6 +34,9 @@ void offer_rules_destroy(struct offer_rules *rules);
 /* The rule of a coupon that HQ issues; NULL if the rules lack it, it is over, or its stores have closed. */
 const struct rule_def *offer_find_coupon(const struct offer_reader *m, const char *id);
 
+/* The same, but also NULL if the coupon is not for the reader, so that nobody may promise it. */
+const struct rule_def *offer_find_own_coupon(const struct offer_reader *m, const char *id);
+
 /* Whether the reader has one of the rule's tiers, or one of its account types. */
 bool offer_is_for_tier(const struct offer_reader *m, const struct rule_def *d);
 bool offer_is_for_type(const struct offer_reader *m, const struct rule_def *d);

@@ -1,5 +1,5 @@
 // Each store's poster. Whoever joins by its QR code becomes a member of that store.
-import { ElButton, html, watch } from '../libraries.js'
+import { ElButton, html, ref, watch } from '../libraries.js'
 import { said, t } from '../language.js'
 import { get, getPages, load } from '../api.js'
 import { withNames } from '../parts/names.js'
@@ -11,10 +11,36 @@ import { ChainName } from './brand.js'
 
 const REFUSALS = ['poster_store_closed', 'poster_store_not_open']
 
-const Poster = ({ poster, brand, canRegister }) => html`<article class="poster" style=${{ background: brand.color }}>
+const isGiftPrinted = ref(true)
+
+const Gift = ({ gift }) => html`<p class="gift">
+  <b>${t('入会即送券', 'Join for a coupon')}</b>
+  ${said(gift)}
+  <small>${t('限新会员，数量有限，以扫码页面为准', 'For new members, while the page offers it')}</small>
+</p>`
+
+const GiftChoice = () => html`<label class="note">
+  <input
+    type="checkbox"
+    checked=${isGiftPrinted.value}
+    onChange=${event => {
+      isGiftPrinted.value = event.target.checked
+    }}
+  />
+  ${t('印上开卡礼。活动修改或结束后，请更换海报。', 'Print the welcome coupon. Replace the posters when it changes or ends.')}
+</label>`
+
+const Poster = ({ poster, brand, canRegister, gift }) => html`<article
+  class="poster"
+  style=${{ background: brand.color }}
+>
   <${ChainName} brand=${brand} />
   <strong>${canRegister ? t('扫码入会', 'Scan to join') : t('会员请扫码', 'For members')}</strong>
-  <p>${t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card')}</p>
+  ${
+    gift && isGiftPrinted.value
+      ? html`<${Gift} gift=${gift} />`
+      : html`<p>${t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card')}</p>`
+  }
   <${QrCode} text=${poster.url} />
   <h2>${said(poster.name)}</h2>
   <small>${[poster.address, poster.phone].filter(Boolean).join(' · ')}</small>
@@ -61,13 +87,14 @@ function advice(canRegister) {
 const printLabel = ({ items, next }) =>
   next ? t(`打印前 ${items.length} 张`, `Print the first ${items.length}`) : t('打印', 'Print')
 
-const List = ({ items, brand, can_register: canRegister, next, more }) => html`
+const List = ({ items, brand, can_register: canRegister, gift, next, more }) => html`
   <p class="note">
     ${advice(canRegister)}${' '}
     ${t('店名、地址和电话在“门店”中修改。', 'Names, addresses and phone numbers are set under Stores.')}
   </p>
+  ${gift && html`<${GiftChoice} />`}
   <div class="posters">
-    ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister }} />`)}
+    ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister, gift }} />`)}
   </div>
   ${next && html`<${More} show=${more} />`}`
 

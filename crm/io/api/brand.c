@@ -4,10 +4,14 @@
 #include <sodium.h>
 #include <strings.h>
 
+#include "common/io/json_text.h"
+#include "common/io/rules/offer_words.h"
 #include "common/io/sandbox/sandbox.h"
 #include "common/io/xalloc.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/brand/logo.h"
+#include "crm/io/clock.h"
+#include "crm/io/offers/rule_cache.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/saved_settings.h"
 #include "crm/io/settings/sealed_settings.h"
@@ -116,12 +120,48 @@ void call_set_brand(struct call *c)
 		save_brand(c, "");
 }
 
+/* The words for the welcome coupon in one language, as a new string; or NULL. */
+static json_t *describe_gift(const json_t *promise, bool is_english)
+{
+	struct offer_reader m = rule_cache_reader(json_object_get(promise, "reader"), is_english);
+	const struct rule_def *d = offer_find_own_coupon(&m, json_text(promise, "coupon"));
+	struct offer_words w;
+
+	if (d == NULL)
+		return NULL;
+	offer_describe(&m, d, &w);
+	return json_sprintf("%s%s%s", w.phrase, w.terms[0] != '\0' ? " · " : "", w.terms);
+}
+
+static void on_rules_cached(void *call)
+{
+	struct call *c = call;
+
+	call_set(c, "gift",
+		 json_pack("{s:o, s:o}", "zh", describe_gift(c->state, false), "en",
+			   describe_gift(c->state, true)));
+	call_query_row(c, via_reader, STATEMENT(list_posters), call_reply_row);
+}
+
+static void on_gift_read(struct call *c, const PGresult *rows)
+{
+	const json_t *reader;
+
+	c->state = call_own_json(c, json_loads(pg_text(rows, 0, 0), 0, NULL));
+	reader = json_object_get(c->state, "reader");
+	rule_cache_require(c->d, json_integer_value(json_object_get(reader, "version")),
+			   on_rules_cached, c);
+}
+
 void call_list_posters(struct call *c)
 {
+	char now[CRM_TIME_BYTES];
+
 	call_set(c, "can_register", json_boolean(till_client_is_configured(c->d)));
 	call_set_text(c, "url", config_string(c->d->config, "crm", "public_url"));
+	call_set_text(c, "at", crm_now(now));
 	if (config_has(c->d->config, "crm", "sign_in_template"))
-		call_query_row(c, via_reader, STATEMENT(list_posters), call_reply_row);
+		call_query_row(c, via_reader, STATEMENT(read_gift), on_gift_read);
 	else
 		api_refuse(c->req, "page_not_served");
 }

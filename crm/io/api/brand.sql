@@ -1,5 +1,12 @@
--- name: list_posters(store, cursor, limit, url, can_register)
--- A page of the open stores. @store and @cursor may be null.
+-- name: read_gift(at)
+-- The rule of the coupon that somebody who joins now is promised, and who reads it.
+SELECT json_build_object(
+	'coupon', crm.promise('joined', @at::timestamptz)->'reward'->'coupon',
+	'reader', book.offer_reader(NULL, @at::timestamptz)
+)
+
+-- name: list_posters(store, cursor, limit, url, can_register, gift)
+-- A page of the open stores. @store, @cursor and @gift may be null.
 WITH page AS (
 	SELECT *
 	FROM book.premises(@store)
@@ -13,6 +20,7 @@ SELECT json_build_object(
 			'url', rtrim(@url, '/') || '/?store=' || code
 		) ORDER BY code), '[]'),
 		'can_register', @can_register::bool,
+		'gift', CASE WHEN @can_register::bool THEN @gift::json END,
 		'next', CASE WHEN count(*) = @limit THEN max(code) END
 	),
 	CASE

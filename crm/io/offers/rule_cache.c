@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/json_text.h"
 #include "common/io/background.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
@@ -210,4 +211,23 @@ bool rule_cache_find_online_bonus(const struct offer_reader *m, int64_t *ret_pai
 	*ret_paid = paid;
 	*ret_bonus = bonus;
 	return bonus > 0;
+}
+
+struct offer_reader rule_cache_reader(const json_t *member, bool is_english)
+{
+	const json_t *tiers = json_object_get(member, "tiers");
+	struct offer_reader m = {
+		.rules = rule_cache_rules(),
+		.stores = rule_cache_stores(),
+		.account_type = json_text(member, "account_type"),
+		.store = json_text(member, "store"),
+		.has_bought = json_is_true(json_object_get(member, "has_bought")),
+		.is_english = is_english,
+		.now_s = json_integer_value(json_object_get(member, "now_s")),
+	};
+
+	for (; m.n_tiers < RULE_FILE_MAX_TIERS && json_is_string(json_array_get(tiers, m.n_tiers));
+	     m.n_tiers++)
+		m.tiers[m.n_tiers] = json_string_value(json_array_get(tiers, m.n_tiers));
+	return m;
 }

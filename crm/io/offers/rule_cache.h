@@ -12,6 +12,9 @@ void rule_cache_require(struct crmd *d, int64_t version, void (*done)(void *ctx)
 const struct offer_rules *rule_cache_rules(void);
 json_t *rule_cache_stores(void);
 
+/* The reader of these rules for a result of book.offer_reader(), which it borrows. */
+struct offer_reader rule_cache_reader(const json_t *member, bool is_english);
+
 /* False: the rules in force could not be read, or are large and still being compiled. */
 bool rule_cache_has_rules(void);
 

@@ -8,6 +8,7 @@
 #include "crm/io/brand/brand.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
+#include "crm/io/page/benefits/promises.h"
 #include "crm/io/page/common/admission.h"
 #include "crm/io/page/common/frame.h"
 #include "crm/io/page/common/html.h"
@@ -179,6 +180,7 @@ static void begin(struct page_request *r)
 
 	read_language(r);
 	stores_remember_poster(r);
+	promises_remember_referrer(r);
 	has_cookie = page_read_cookie(r);
 	if (is_post(r) && (!has_cookie || !has_csrf_token(r)))
 		page_refuse(

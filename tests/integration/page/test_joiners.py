@@ -8,9 +8,11 @@ import re
 
 import pytest
 
+from console_case import open_browser
 from harness import TOP, wait_until
 from member_page import PIN, Visitor
 from message_case import as_uuid
+from page_browser import Phone
 from renewal_case import RenewalCase
 from tier_rules import publish
 
@@ -103,6 +105,32 @@ class Joiners(RenewalCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM book.store_journals() WHERE is_late"
                                               " UNION SELECT 1 FROM crm.late_store"))
         self.wait_searched()
+
+    def test_a_friend_scans_the_referral_page_and_the_form_has_the_code(self):
+        member, friend, phone = self.join(), Visitor(self.public), self.new_phone()
+        url = re.search('data-code="([^"]*)"', member["visitor"].get("/referral").html)[1]
+
+        friend.get(url.removeprefix(self.public))
+        form = friend.post("/code", code=self.ask_code(friend, phone))
+
+        self.assertEqual(form.values("referral_code"), [self.code_of(member)])
+
+    def test_the_posters_name_the_welcome_coupon(self):
+        self.assertEqual(self.hq("crm/posters")["gift"]["zh"], "满 ¥30 减 ¥5 · 全部商品 · 全部门店")
+
+    @pytest.mark.extended
+    def test_the_referral_page_fits_a_phone_and_the_printed_poster_has_the_gift(self):
+        phone, console = open_browser(self.chain, self.addCleanup, Phone), open_browser(self.chain, self.addCleanup)
+        phone.begin(self.public, "zh")
+        phone.driver.add_cookie({"name": "member", "value": self.join()["visitor"].cookies["member"]})
+
+        phone.driver.get(f"{self.public}/referral")
+        console.sign_in("author1")
+        console.move("/posters?store=0101")
+        console.see("¥5", ".poster")
+
+        self.assertIn("请朋友扫码入会", phone.look("referral-code"))
+        self.assertRegex(console.look_printed("poster-gift"), r"(?s)Join for a coupon.*¥5 off from ¥30")
 
     def test_the_welcome_coupon_pays_at_the_poster_s_store_while_that_is_offline(self):
         member = self.join(store="0101")

@@ -1,5 +1,6 @@
 #include "crm/io/page/benefits/promises.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -12,6 +13,7 @@
 
 #define FIELD "referral_code"
 #define FIELD_ATTRIBUTES "inputmode=numeric maxlength=20 autocomplete=off"
+#define CODE_DIGITS 8
 #define TYPED_BYTES 64
 
 /* What browsers without a session are promised. It is read once a second, so a flood of them causes no flood of
@@ -126,13 +128,34 @@ void promises_add_welcome(struct page_request *r)
 		   tr(r, "限新会员，每个手机号限领一次", "For new members, once for each number"));
 }
 
+static bool is_referral_code(const char *text)
+{
+	return text != NULL && page_is_digits(text, CODE_DIGITS, CODE_DIGITS);
+}
+
+void promises_remember_referrer(struct page_request *r)
+{
+	const char *code = http_query(r->req, "referral");
+	char cookie[128];
+
+	if (!is_referral_code(code) || strcmp(http_path(r->req), "/") != 0)
+		return;
+	snprintf(cookie, sizeof(cookie),
+		 "referral=%s; Path=/; Max-Age=86400; HttpOnly; SameSite=Lax%s", code,
+		 page_is_encrypted(r->d) ? "; Secure" : "");
+	http_reply_header(r->req, "Set-Cookie", cookie);
+}
+
 void promises_add_field(struct page_request *r)
 {
+	const char *scanned = http_cookie(r->req, "referral");
 	char typed[TYPED_BYTES];
 
 	if (promise_of(r, "referred") == NULL)
 		return;
 	(void)page_field(r, FIELD, typed, sizeof(typed));
+	if (strcmp(http_method(r->req), "GET") == 0 && is_referral_code(scanned))
+		strcpy(typed, scanned);
 	html_field(r, FIELD, tr(r, "推荐码", "Referral code"), typed,
 		   tr(r, FIELD_ATTRIBUTES " placeholder=选填",
 		      FIELD_ATTRIBUTES " placeholder=Optional"));
@@ -224,6 +247,19 @@ static void add_rules(struct page_request *r, const json_t *terms)
 	html(r, "</ul></section>");
 }
 
+static void add_invitation(struct page_request *r)
+{
+	char *url = provider_format("%s/?referral=%s",
+				    config_string(r->d->config, "crm", "public_url"), r->text);
+
+	html(r, "<section class=code>");
+	html_qr(r, url, tr(r, "推荐二维码", "QR code for a friend"));
+	html(r, "<b>%s</b><small>%s</small></section>",
+	     tr(r, "请朋友扫码入会", "Your friend scans this to join"),
+	     tr(r, "推荐码会自动填好", "The form then has your code"));
+	free(url);
+}
+
 static void show_referral(struct page_request *r)
 {
 	const json_t *terms = promise_of(r, "referred");
@@ -234,8 +270,10 @@ static void show_referral(struct page_request *r)
 		html(r, "<p class=hero><strong>%s</strong>%s</p>", r->text,
 		     has_all_rewards(terms) ? tr(r, "您的推荐奖励已领满，谢谢！",
 						 "You have had all your coupons. Thank you!") :
-					      tr(r, "请朋友在注册会员时填写",
-						 "Your friend types this when registering"));
+					      tr(r, "我的推荐码，朋友入会时也可以填写",
+						 "Your code, which a friend can also type"));
+		if (!has_all_rewards(terms))
+			add_invitation(r);
 		add_ticket(r, terms, &coupon, tr(r, "数量有限，发完即止", "While coupons last"));
 		html(r, "<section><dl>");
 		html_row(r, tr(r, "已推荐（人）", "Friends referred"),

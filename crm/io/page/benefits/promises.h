@@ -12,6 +12,9 @@ void promises_load(struct page_request *r, page_handler *next);
 /* The top of the sign-in and the registration: the welcome coupon, or else html_hero(). */
 void promises_add_welcome(struct page_request *r);
 
+/* If the request is for the address in a member's QR code, keep its referral code in a cookie for the registration. */
+void promises_remember_referrer(struct page_request *r);
+
 /* The registration's field for a referral code. */
 void promises_add_field(struct page_request *r);
 

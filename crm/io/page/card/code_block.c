@@ -1,21 +1,17 @@
 #include "crm/io/page/card/code_block.h"
 
-#include <qrencode.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "common/core/member_code.h"
 #include "common/io/json_text.h"
-#include "common/io/xalloc.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
 #include "crm/io/page/card/pass.h"
 #include "crm/io/providers/provider.h"
 
-#define QR_VERSION 3 /* 29 by 29 modules */
-#define QR_MARGIN 4
 #define RELOAD_S 60
 #define RELOADS_MAX 10
 #define CALLS_MAX 64 /* a third of the requests that may run (CR23) */
@@ -50,44 +46,6 @@ void code_block_fetch(struct page_request *r, page_handler *next)
 	hq_client_call_within(r->d, "POST", PASS_CODES_PATH, pass_code_request(r, "pay"),
 			      (long)config_int(r->d->config, "crm", "member_code_wait_ms"), on_code,
 			      r);
-}
-
-/* A code has some 700 numbers, for which printf() is slow. */
-static void add_number(struct sqltext *t, const char *before, int n)
-{
-	char digits[12], *end = digits + sizeof(digits), *p = end;
-
-	do {
-		*--p = (char)('0' + n % 10);
-		n /= 10;
-	} while (n > 0);
-	sqltext_add(t, before);
-	sqltext_add_part(t, p, (size_t)(end - p));
-}
-
-/* Each run of dark modules in a row is one stroke. */
-void code_block_add_qr(struct page_request *r, const char *code, const char *label)
-{
-	QRcode *qr = xcheck(QRcode_encodeString(code, QR_VERSION, QR_ECLEVEL_Q, QR_MODE_8, 1));
-	int side = qr->width + 2 * QR_MARGIN;
-
-	html(r, "<svg class=qr role=img aria-label=\"%s\" data-code=\"%s\"", label, code);
-	sqltext_addf(&r->html, " viewBox=\"0 0 %d %d\"><path d=\"", side, side);
-	for (int y = 0; y < qr->width; y++) {
-		for (int x = 0; x < qr->width; x++) {
-			int from = x;
-
-			while (x < qr->width && (qr->data[y * qr->width + x] & 1) != 0)
-				x++;
-			if (x == from)
-				continue;
-			add_number(&r->html, "M", from + QR_MARGIN);
-			add_number(&r->html, " ", y + QR_MARGIN);
-			add_number(&r->html, ".5h", x - from);
-		}
-	}
-	html(r, "\"/></svg>");
-	QRcode_free(qr);
 }
 
 /* The address counts the reloads, so that a page which was left open stops asking HQ. */
@@ -149,7 +107,7 @@ void code_block_add(struct page_request *r, const json_t *page)
 		code = member_code_of(MEMBER_CODE_PAY, id, crm_wall_ms() / 1000);
 	member_code_format(&code, text);
 	html(r, "<div class=code>");
-	code_block_add_qr(r, text, tr(r, "会员码", "Member code"));
+	html_qr(r, text, tr(r, "会员码", "Member code"));
 	html(r, "<b>%s</b><small>",
 	     tr(r, "结账时出示，可积分、用券、付款", "Show this code when you pay"));
 	add_hint(r, &code, page);

@@ -11,7 +11,4 @@ void code_block_fetch(struct page_request *r, page_handler *next);
  * one. Needs offers_load(). `page` is the result of book.member_page(). */
 void code_block_add(struct page_request *r, const json_t *page);
 
-/* Write a member code as a QR code with this label. */
-void code_block_add_qr(struct page_request *r, const char *code, const char *label);
-
 #endif

@@ -5,7 +5,6 @@
 #include "common/core/member_code.h"
 #include "common/io/json_text.h"
 #include "crm/io/messages/channels.h"
-#include "crm/io/page/card/code_block.h"
 #include "crm/io/page/profile/codes.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/card/pass.h"
@@ -106,7 +105,7 @@ static void on_code(struct page_request *r, json_t *answer)
 		return;
 	}
 	html(r, "<section class=code>");
-	code_block_add_qr(r, code, tr(r, "重设码", "Code for a new PIN"));
+	html_qr(r, code, tr(r, "重设码", "Code for a new PIN"));
 	html(r, "<b>%s</b><small>%s</small></section>",
 	     tr(r, "请店长扫码，然后亲自输入新密码",
 		"Show this to the manager, and enter a new PIN yourself"),

@@ -2,13 +2,18 @@
 
 #include <assert.h>
 #include <curl/curl.h>
+#include <qrencode.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/json_text.h"
+#include "common/io/xalloc.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/providers/provider.h"
+
+#define QR_VERSION 3 /* the least: 29 by 29 modules */
+#define QR_MARGIN 4
 
 /* SVG paths on a grid of 24 by 24. */
 static const char *const icon_paths[] = {
@@ -132,6 +137,44 @@ void html_figure(struct page_request *r, const char *text)
 		html(r, "<i>¥</i>%s", text + strlen("¥"));
 	else
 		html(r, "%s", text);
+}
+
+/* A code has some 700 numbers, for which printf() is slow. */
+static void add_number(struct sqltext *t, const char *before, int n)
+{
+	char digits[12], *end = digits + sizeof(digits), *p = end;
+
+	do {
+		*--p = (char)('0' + n % 10);
+		n /= 10;
+	} while (n > 0);
+	sqltext_add(t, before);
+	sqltext_add_part(t, p, (size_t)(end - p));
+}
+
+/* Each run of dark modules in a row is one stroke. */
+void html_qr(struct page_request *r, const char *code, const char *label)
+{
+	QRcode *qr = xcheck(QRcode_encodeString(code, QR_VERSION, QR_ECLEVEL_Q, QR_MODE_8, 1));
+	int side = qr->width + 2 * QR_MARGIN;
+
+	html(r, "<svg class=qr role=img aria-label=\"%s\" data-code=\"%s\"", label, code);
+	sqltext_addf(&r->html, " viewBox=\"0 0 %d %d\"><path d=\"", side, side);
+	for (int y = 0; y < qr->width; y++) {
+		for (int x = 0; x < qr->width; x++) {
+			int from = x;
+
+			while (x < qr->width && (qr->data[y * qr->width + x] & 1) != 0)
+				x++;
+			if (x == from)
+				continue;
+			add_number(&r->html, "M", from + QR_MARGIN);
+			add_number(&r->html, " ", y + QR_MARGIN);
+			add_number(&r->html, ".5h", x - from);
+		}
+	}
+	html(r, "\"/></svg>");
+	QRcode_free(qr);
 }
 
 void html_hero(struct page_request *r)

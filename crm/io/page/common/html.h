@@ -59,6 +59,9 @@ void html_back(struct page_request *r);
 /* A number for a large font. A leading ¥ is smaller. */
 void html_figure(struct page_request *r, const char *text);
 
+/* A short text as a QR code with this label. */
+void html_qr(struct page_request *r, const char *code, const char *label);
+
 /* The headline of sign-in and registration. The page gets the chain's colour, logo and name. */
 void html_hero(struct page_request *r);
 

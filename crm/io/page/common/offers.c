@@ -48,21 +48,7 @@ void offers_load(struct page_request *r, page_handler *next)
 
 struct offer_reader offers_reader(const struct page_request *r)
 {
-	const json_t *tiers = json_object_get(r->offer_reader, "tiers");
-	struct offer_reader m = {
-		.rules = rule_cache_rules(),
-		.stores = rule_cache_stores(),
-		.account_type = json_text(r->offer_reader, "account_type"),
-		.store = json_text(r->offer_reader, "store"),
-		.has_bought = json_is_true(json_object_get(r->offer_reader, "has_bought")),
-		.is_english = r->is_english,
-		.now_s = page_int(r->offer_reader, "now_s"),
-	};
-
-	for (; m.n_tiers < RULE_FILE_MAX_TIERS && json_is_string(json_array_get(tiers, m.n_tiers));
-	     m.n_tiers++)
-		m.tiers[m.n_tiers] = json_string_value(json_array_get(tiers, m.n_tiers));
-	return m;
+	return rule_cache_reader(r->offer_reader, r->is_english);
 }
 
 bool offers_has_room(const struct page_request *r)
@@ -73,10 +59,9 @@ bool offers_has_room(const struct page_request *r)
 bool offers_describe_coupon(const struct page_request *r, const char *rule, struct offer_words *ret)
 {
 	struct offer_reader m = offers_reader(r);
-	const struct rule_def *d = offer_find_coupon(&m, rule);
+	const struct rule_def *d = offer_find_own_coupon(&m, rule);
 
-	if (d == NULL || !offer_is_for_tier(&m, d) || !offer_is_for_type(&m, d) ||
-	    (d->first_purchase > 0 && m.has_bought))
+	if (d == NULL)
 		return false;
 	offer_describe(&m, d, ret);
 	return true;
