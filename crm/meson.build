@@ -84,6 +84,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/common/html.c',
   'io/page/common/offers.c',
   'io/page/common/request.c',
+  'io/page/common/tier_colours.c',
   'io/page/page.c',
   'io/page/payments/cancellation.c',
   'io/page/payments/payments.c',

@@ -6,6 +6,7 @@
 #include "common/io/json_text.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/common/tier_colours.h"
 #include "crm/io/page/benefits/promises.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
@@ -71,7 +72,7 @@ static void add_own_tier(struct page_request *r, const struct offer_reader *m, c
 	const char *until = json_text(page, "tier_until");
 
 	html(r, "<section class=\"face %s\"><div class=row><strong class=grow>%s</strong>",
-	     m->n_tiers > 0 ? "gold" : "plain",
+	     m->n_tiers > 0 ? tier_colour(r, m->tiers[0]) : "plain",
 	     html_name(r, json_object_get(page, "tier_name"), tr(r, "普通会员", "Member")));
 	html(r, "<span class=badge>");
 	html_icon(r, ICON_CROWN);

@@ -8,6 +8,7 @@
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/common/tier_colours.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/providers/provider.h"
@@ -219,7 +220,7 @@ static void add_package(struct page_request *r, const json_t *page, const json_t
 
 static void add_membership(struct page_request *r, const json_t *page, const json_t *item)
 {
-	html(r, "<section class=\"face gold\"><b>%s</b>",
+	html(r, "<section class=\"face %s\"><b>%s</b>", tier_colour(r, json_text(item, "tier")),
 	     html_name(r, json_object_get(item, "name"), ""));
 	html(r, tr(r, "<small>%s 至 %s</small>", "<small>%s to %s</small>"),
 	     json_text(item, "first_day"), json_text(item, "last_day"));

@@ -11,6 +11,7 @@
 #include "crm/io/page/benefits/coupons.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/common/tier_colours.h"
 #include "crm/io/page/card/pass.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/profile/wechat.h"
@@ -147,7 +148,8 @@ static void add_face(struct page_request *r)
 						       tr(r, "普通会员", "Member");
 
 	r->frame.is_tinted = has_tier;
-	html(r, "<div class=\"face row%s\">", has_tier ? " gold" : "");
+	html(r, "<div class=\"face row %s\">",
+	     has_tier ? tier_colour(r, json_text(r->kept, "tier")) : "");
 	add_member(r, "");
 	html(r, "<a class=\"badge more\" href=/benefits>");
 	if (has_tier)

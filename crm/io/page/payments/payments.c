@@ -1,6 +1,8 @@
 /* A member's online payments: their list, and the result of one. */
 #include "common/io/json_text.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/common/offers.h"
+#include "crm/io/page/common/tier_colours.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/gateway.h"
 #include "crm/io/payments/payment_records.h"
@@ -113,6 +115,7 @@ static void add_outcome(struct page_request *r, const json_t *p)
 static void add_card(struct page_request *r, const json_t *p)
 {
 	const json_t *owned = json_object_get(p, "owned");
+	const char *tier = json_text(owned, "tier");
 	char path[48 + PAYMENT_NUMBER_BYTES];
 
 	if (!json_is_object(owned)) {
@@ -120,8 +123,8 @@ static void add_card(struct page_request *r, const json_t *p)
 			page_refresh(r, page_int(p, "age_s") < 120 ? 1 : 10);
 		return;
 	}
-	html(r, "<section class=\"face row\"><span class=grow><small>%s</small><strong>",
-	     tr(r, "当前余额", "Your balance"));
+	html(r, "<section class=\"face row %s\"><span class=grow><small>%s</small><strong>",
+	     tier[0] != '\0' ? tier_colour(r, tier) : "", tr(r, "当前余额", "Your balance"));
 	html_figure(r, html_yuan(owned, "balance").text);
 	html(r, "</strong></span><a class=\"badge more\" href=/benefits>%s</a></section>",
 	     html_name(r, json_object_get(owned, "tier_name"), tr(r, "普通会员", "Member")));
@@ -130,8 +133,10 @@ static void add_card(struct page_request *r, const json_t *p)
 		page_refresh_from(r, TIER_WAIT_S, path);
 }
 
-static void add_result(struct page_request *r, const json_t *p)
+static void show_result(struct page_request *r)
 {
+	const json_t *p = r->kept;
+
 	add_outcome(r, p);
 	if (gateway_has(p, "state", "credited"))
 		add_card(r, p);
@@ -147,6 +152,7 @@ static void add_result(struct page_request *r, const json_t *p)
 		add_refund_link(r, p);
 		html(r, "</nav>");
 	}
+	page_reply(r, tr(r, "支付结果", "Your payment"));
 }
 
 static void on_payments(struct page_request *r, const PGresult *rows)
@@ -158,8 +164,7 @@ static void on_payments(struct page_request *r, const PGresult *rows)
 		page_refuse(r, 404, "没有找到这笔支付。", "There is no such payment.");
 	} else {
 		r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
-		add_result(r, r->kept);
-		page_reply(r, tr(r, "支付结果", "Your payment"));
+		offers_load(r, show_result);
 	}
 }
 

@@ -15,6 +15,7 @@
 #include "crm/io/online/membership_order.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/common/tier_colours.h"
 #include "crm/io/page/payments/wallet.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/payments/top_up.h"
@@ -247,7 +248,8 @@ static void on_quote(struct page_request *r, json_t *answer)
 		refuse(r, code);
 		return;
 	}
-	html(r, "<section class=\"face gold\"><h2>%s</h2>",
+	html(r, "<section class=\"face %s\"><h2>%s</h2>",
+	     tier_colour(r, json_text(json_object_get(answer, "membership"), "tier")),
 	     offer_name(&m, "rule", json_text(r->kept, "plan")));
 	offers_add_tier_benefits(r, json_text(json_object_get(answer, "membership"), "tier"),
 				 OFFER_BENEFITS_MAX);
