@@ -391,6 +391,18 @@ BEGIN
 END
 $$;
 
+-- Returns whose balance has paid for the package of a top-up: 'member', or 'giver' if it came by a transfer. Returns
+-- null if no balance has.
+CREATE OR REPLACE FUNCTION book.balance_payer(of uuid, txn text)
+RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET enable_seqscan = off SET jit = off AS $$
+	SELECT CASE WHEN e.account = ANY (trib.kin(of)) THEN 'member' ELSE 'giver' END
+	FROM trib.position_of_txn(txn) p
+	CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e
+	WHERE trib.by_balance(e.bytes, e.kind) > 0 AND trib.sees_chain()
+$$;
+
 -- Returns a store's names as {"zh", "en"}, or null.
 CREATE OR REPLACE FUNCTION book.store_names(of text)
 RETURNS jsonb

@@ -100,6 +100,20 @@ class Cancellations(PageCase):
         self.assertNotIn(MEMBERSHIP, self.visitor.get("/cancellations").text)
         self.check_books()
 
+    def test_a_cancellation_explains_only_the_terms_that_apply(self):
+        by_cash = self.offer(PACKAGE).text + self.offer(MEMBERSHIP).text
+        member = self.card(70000)
+        card = {"card_no": member["card_no"], "pin": PIN}
+        self.till("/v1/top-ups", {**card, "package": "wash", "from_balance": 25000})
+        self.till("/v1/sales", {**card, "membership": "gold-year"})
+        self.chain.wait_booked()
+        self.visitor = self.sign_in(member)
+
+        by_balance = [self.offer(name).text for name in (PACKAGE, MEMBERSHIP)]
+
+        self.assertNotRegex(by_cash + "".join(by_balance), "transferred")
+        self.assertEqual(["your balance paid" in text for text in (by_cash, *by_balance)], [False, True, True])
+
     def shop(self, amount):
         """Pay in cash. Returns the discount."""
         cake = {"card_no": self.member["card_no"], "lines": [{"sku": "cake", "qty": 1000, "amount": amount}]}

@@ -154,15 +154,26 @@ static void add_payout_advice(struct page_request *r)
 			"If you want it paid out, do not confirm here, but ask the store "
 			"that sold it, or our support."));
 	html(r, "</p>");
-	if (payment[0] != '\0')
-		return;
-	html(r, "<p><small>%s</small></p>",
-	     tr(r,
-		"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
-		"他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限。",
-		"But what your balance paid returns as the principal and bonus that it was, with "
-		"their last days. Bonus that has expired does not return. If a package was "
-		"transferred to you, that part returns as bonus first, up to the bonus of its top-up."));
+}
+
+/* Only what applies to this refund: a membership's quote names its bonus, and a package's sale its payer. */
+static void add_balance_terms(struct page_request *r, const json_t *quote)
+{
+	const char *payer = json_text(r->kept, "balance_payer");
+
+	if (strcmp(payer, "giver") == 0)
+		html(r, "<p><small>%s</small></p>",
+		     tr(r,
+			"这张次卡由他人转来。购买人用余额支付的部分先退为赠送金，以那笔充值的赠送金为限。",
+			"This package was transferred to you. What the buyer's balance paid returns as bonus "
+			"first, up to the bonus of its top-up."));
+	else if (strcmp(payer, "member") == 0 || page_int(quote, "expired_bonus") > 0 ||
+		 page_int(json_object_get(quote, "restored"), "bonus") > 0)
+		html(r, "<p><small>%s</small></p>",
+		     tr(r,
+			"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。",
+			"But what your balance paid returns as the principal and bonus that it was, with "
+			"their last days. Bonus that has expired does not return."));
 }
 
 static void show_offer(struct page_request *r, const json_t *quote, const char *field)
@@ -175,10 +186,12 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 	if (!pays && is_package(r->kept)) {
 		html(r, "<p class=note>%s</p>", nothing);
 	} else {
-		if (pays)
+		if (pays) {
 			add_payout_advice(r);
-		else
+			add_balance_terms(r, quote);
+		} else {
 			html(r, "<section><p>%s</p>", nothing);
+		}
 		html_begin_form(r, "/cancel");
 		html(r,
 		     "<input type=hidden name=id value=\"%s\"><input type=hidden name=amount value=\"%s\">",
@@ -201,10 +214,11 @@ static void add_refund(struct page_request *r, const json_t *quote, const char *
 	html(r, "<dl>");
 }
 
-static void show_package(struct page_request *r)
+static void show_package(struct page_request *r, const PGresult *payer)
 {
 	const json_t *refund = json_object_get(r->kept, "refund");
 
+	(void)json_object_set_new(r->kept, "balance_payer", json_string(pg_text(payer, 0, 0)));
 	add_refund(r, refund, "customer");
 	html_row(r, tr(r, "将作废的次数", "Uses that you lose"),
 		 html_count(r->kept, "uses_left").text);
@@ -279,7 +293,9 @@ static void on_payment(struct page_request *r, const PGresult *rows)
 	if (PQntuples(rows) > 0)
 		(void)json_object_set_new(r->kept, "payment", json_string(pg_text(rows, 0, 0)));
 	if (is_package(r->kept))
-		show_package(r);
+		page_query(r, "SELECT book.balance_payer($1, $2)", 2,
+			   (const char *const[]){ r->account_hex, json_text(r->kept, "txn") },
+			   show_package);
 	else if (json_is_true(json_object_get(r->kept, "transferred")))
 		show_transferred(r);
 	else if (!till_client_is_configured(r->d))
