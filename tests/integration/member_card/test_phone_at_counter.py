@@ -134,7 +134,7 @@ class PhoneAtCounter(PaymentCase):
         self.pay(payment)
         self.wait_payment(payment, state="credited")
         self.chain.wait_booked()
-        self.assertIn("650.00", self.visit("/"))
+        self.assertIn("¥650 ", self.visit("/"))
         phone.look("member-code")
         code = self.read_screen()
         wait_until(lambda: self.held_by_store(code) >= 2000)
@@ -147,7 +147,7 @@ class PhoneAtCounter(PaymentCase):
             self.next_sale()
         self.chain.wait_at_rest()
 
-        self.assertIn("630.00", self.visit("/"))
+        self.assertIn("¥630 ", self.visit("/"))
         self.chain.tribctl("books", "check")
 
     def test_the_offline_store_queues_a_code_without_the_pin(self):
@@ -175,7 +175,7 @@ class PhoneAtCounter(PaymentCase):
         wait_until(lambda: not self.chain.till("0101", "GET", "/v1/queued-orders")[2]["orders"], every=0.2)
         self.chain.wait_at_rest()
 
-        self.assertIn("50.00", self.visit("/"))
+        self.assertIn("¥50 ", self.visit("/"))
 
     def test_case_15_a_scanner_that_pauses_after_46_digits_makes_one_scan_which_is_stored_nowhere(self):
         member = self.member_with_pass(10000)

@@ -672,7 +672,7 @@ class Memberships(PaymentCase):
         self.wait_payment(lowered, state="refunded", reason="no_rule")
         self.wait_payment(raised, state="credited")
         self.assertEqual((self.refunded(lowered), self.principal(member), again.status), (50000, 64000, 409))
-        self.assertIn("with a bonus of ¥10.00", again.text)
+        self.assertIn("with a bonus of ¥10 ", again.text)
 
     def test_a_form_buys_once_from_the_balance_and_five_wrong_pins_lock_it(self):
         (member, visitor), (_, guesser) = self.visit(4000), self.visit(4000)

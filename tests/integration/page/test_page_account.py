@@ -72,8 +72,8 @@ class Account(PageCase):
         visitor, day = self.sign_in(member), r"\d{4}-\d\d-\d\d"
         text = " ".join(visitor.get(path).text for path in ("/history", "/benefits", "/coupons"))
 
-        for expected in ("balance ¥110.00 Paid in ¥100.00 · Bonus ¥10.00", "gold Your tier",
-                         f"that expire Valid until {day} ¥10.00",
+        for expected in ("balance ¥110 Paid in ¥100 · Bonus ¥10 ", "gold Your tier",
+                         f"that expire Valid until {day} ¥10 ",
                          f"¥10 from ¥50 Coupon All articles · All stores Valid until {day}",
                          f"Packages 洗车10次 9 left Valid until {day}", f"Memberships 金卡年卡 {day} to {day}"):
             self.assertRegex(text, expected)
@@ -125,7 +125,7 @@ class Account(PageCase):
             return visitor.get("/").text
 
         self.assertNotIn("offline", online)
-        wait_until(lambda: re.search("A store is offline .* ¥50.00", read()))
+        wait_until(lambda: re.search("A store is offline .* ¥50 ", read()))
 
     def test_the_history_has_pages_local_times_and_running_balances(self):
         member = self.card(5000)
@@ -156,7 +156,7 @@ class Account(PageCase):
         (account,) = self.accounts(phone)
         self.till("/v1/top-ups", {"account": account, "paid": 5000, "tender": "cash"})
         self.till("/v1/sales", {"account": account, "amount": 1200, "pin": PIN})
-        wait_until(lambda: "Balance ¥38.00" in visitor.get("/").text)
+        wait_until(lambda: "Balance ¥38 " in visitor.get("/").text)
 
     def test_consent_is_an_unticked_checkbox_and_is_stored_with_its_text(self):
         form = self.prove_number(self.new_phone()).get("/register")

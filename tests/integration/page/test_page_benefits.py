@@ -97,7 +97,7 @@ class Benefits(PaymentCase):
                       " In store Tote bag 6000 points · 5850 to go", text)
         self.assertIn("/benefits#points", visitor.get("/").html)
         self.sell(member, lines=[{**TARTS, "qty": 1000, "amount": 650}], use_points=100)
-        self.assertIn("Paid with points -¥1.00", visitor.get("/history").text)
+        self.assertIn("Paid with points -¥1 ", visitor.get("/history").text)
 
     def test_large_rules_show_a_coupon_of_a_store_that_has_yet_to_open(self):
         member, file = self.card(), pathlib.Path(self.chain.dir, "large.json")
@@ -153,7 +153,7 @@ class Benefits(PaymentCase):
         text = self.wait_for(visitor, "/history", "Tier changed · Gold")
 
         self.assertIn("Coupon received · Cake coupon", text)
-        self.assertIn("Egg tart × 40 ¥260.00 Gold price -¥31.20 Cake coupon -¥20.00 Paid by: Stored value ¥208.80"
+        self.assertIn("Egg tart × 40 ¥260 Gold price -¥31.20 Cake coupon -¥20 Paid by: Stored value ¥208.80"
                       f" Receipt {sale['txn']}", text)
         self.assertEqual(re.findall(r"Paid by: \w+", visitor.get("/history?kind=top_ups").text), ["Paid by: Cash"])
         self.assertIn("Cake coupon Used on", visitor.get("/coupons?kind=ended").text)
@@ -196,9 +196,9 @@ class Benefits(PaymentCase):
         self.assertIn("Top up ¥500, get ¥60 extra", first)
         self.assertRegex(offers, "You get ¥1,150 With the tier Gold .* A year of Gold Gold for 12 months .* 12% off")
         self.assertEqual(waiting.refresh, "3")
-        self.wait_for(visitor, waiting.path, "Credited ¥500.00 Bonus ¥60.00 Your balance ¥560.00")
+        self.wait_for(visitor, waiting.path, "Credited ¥500 Bonus ¥60 Your balance ¥560 ")
         self.assertIsNone(visitor.get(visitor.get(waiting.path).refresh.partition("url=")[2]).refresh)
-        self.wait_for(visitor, "/history", "Paid in ¥500.00 · Bonus ¥60.00")
+        self.wait_for(visitor, "/history", "Paid in ¥500 · Bonus ¥60 ")
         self.assertNotIn("extra", self.sign_in(self.card(450001)).get("/").text)  # above `balance_max`
 
     def test_usual_amounts_within_the_limits_join_fewer_than_four_rewarded_ones(self):
@@ -217,6 +217,14 @@ class Benefits(PaymentCase):
         pages = [visitor.post("/pay", amount="500", gifts_50000=f'{{"bonus":{bonus}}}') for bonus in (6000, 6001)]
 
         self.assertEqual([(page.status, "Pay now" in page.text) for page in pages], [(200, True), (409, False)])
+
+    def test_offers_payments_and_balances_have_one_format(self):
+        visitor = self.sign_in(self.card(100050))
+
+        text = " ".join(page.text for page in (visitor.get("/top-up"), visitor.post("/pay", amount="1000")))
+
+        self.assertRegex(text, r"Paid in ¥1,000\.50 .* ¥1,000 .* ¥1,000 A top-up")
+        self.assertNotRegex(text, r"¥\d{4}|\.00")
 
     def test_a_typed_amount_counts_instead_of_the_chosen_one(self):
         visitor = self.sign_in(self.card())

@@ -143,7 +143,7 @@ class InChromium(PaymentCase):
 
         def flow(phone):
             self.open_account(self.buy(self.card(20000)))
-            self.assertIn("¥210.00", phone.text)
+            self.assertIn("¥210 ", phone.text)
             phone.follow("/me")
             cancel(phone, "package")
             phone.follow("/me")
@@ -156,7 +156,7 @@ class InChromium(PaymentCase):
             phone.submit("/membership")
             phone.look("membership")
             phone.submit("/membership/buy", pin=PIN)
-            self.assertIn("¥365.00", phone.look("bought"))
+            self.assertIn("¥365 ", phone.look("bought"))
             phone.follow("/coupons")
             phone.follow("/coupon")
             phone.look("coupon")

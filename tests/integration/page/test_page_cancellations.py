@@ -50,7 +50,7 @@ class Cancellations(PageCase):
             self.assertIn("Your card is blocked", self.confirm(offer, thief).error)
 
         self.chain.wait_booked()
-        self.assertRegex(thief.get("/").text + thief.get("/coupons").text, f"Balance ¥0.00.*{PACKAGE}.*{MEMBERSHIP}")
+        self.assertRegex(thief.get("/").text + thief.get("/coupons").text, f"Balance ¥0 .*{PACKAGE}.*{MEMBERSHIP}")
 
     @pytest.mark.quick
     def test_a_package_is_cancelled_once_for_the_amount_shown(self):
@@ -58,11 +58,11 @@ class Cancellations(PageCase):
 
         results = [self.confirm(offer).text for _ in range(2)]
 
-        self.assertRegex(offer.text, "Refund ¥220.00 Uses that you lose 9 .* list price of ¥30.00.* onto your card")
+        self.assertRegex(offer.text, "Refund ¥220 Uses that you lose 9 .* list price of ¥30[.].* onto your card")
         for text in results:
-            self.assertIn("¥220.00 has gone onto your card", text)
+            self.assertIn("¥220 has gone onto your card", text)
         self.assertEqual(self.account()["packages"], [])
-        self.assertIn("Balance ¥220.00", self.visitor.get("/").text)
+        self.assertIn("Balance ¥220 ", self.visitor.get("/").text)
         self.assertRegex(self.visitor.get("/history").text, "Package cancelled .* Package bought")
         self.check_books()
 
@@ -81,7 +81,7 @@ class Cancellations(PageCase):
         self.assertRegex(self.visitor.get("/history").text, f"Received · {MEMBERSHIP}.*Received · .*[+]9 uses")
         self.assertRegex(self.visitor.get("/coupons").text, f"{PACKAGE}.*{MEMBERSHIP}")
         self.assertIn("This was transferred to you", self.offer(MEMBERSHIP).text)
-        self.assertIn("¥220.00 has gone onto your card", self.confirm(self.offer(PACKAGE)).text)
+        self.assertIn("¥220 has gone onto your card", self.confirm(self.offer(PACKAGE)).text)
         self.check_books()
 
     def test_a_membership_is_cancelled_once_for_the_amount_shown(self):
@@ -94,7 +94,7 @@ class Cancellations(PageCase):
         self.assertIn(amount, range(36300, 36401))  # one day has begun, or two if midnight has just passed
         self.assertIn("Tier that you lose gold", offer.text)
         for text in results:
-            self.assertIn(f"¥{amount / 100:.2f} has gone onto your card", text)
+            self.assertIn(f"¥{amount / 100:.2f}".removesuffix(".00") + " has gone onto your card", text)
         wait_until(lambda: (self.account()["principal"], self.account()["points"]) == (
             before["principal"] + amount, before["points"] - points))
         self.assertNotIn(MEMBERSHIP, self.visitor.get("/cancellations").text)
@@ -130,8 +130,8 @@ class Cancellations(PageCase):
         self.chain.wait_at_rest()
 
         self.assertIn("The refund has changed", refused.error)
-        self.assertRegex(offer.text, "Refund ¥65.00 .* It has saved you ¥300.00 .* the benefits end at once")
-        self.assertIn("¥65.00 has gone onto your card", result.text)
+        self.assertRegex(offer.text, "Refund ¥65 .* It has saved you ¥300 .* the benefits end at once")
+        self.assertIn("¥65 has gone onto your card", result.text)
         self.assertEqual((saved, self.shop(300000)), (30000, 0))
 
     def test_a_membership_that_has_saved_its_price_is_cancelled_for_nothing(self):
@@ -146,7 +146,7 @@ class Cancellations(PageCase):
     def test_each_return_of_goods_makes_its_discount_due_again(self):
         self.shop(300000)
         receipts = [self.shop(5000) and self.receipt for _ in range(2)]
-        self.assertIn("¥55.00 has gone onto your card", self.confirm(self.offer(MEMBERSHIP)).text)
+        self.assertIn("¥55 has gone onto your card", self.confirm(self.offer(MEMBERSHIP)).text)
         before = self.account()["principal"]
 
         for receipt in receipts:
@@ -188,7 +188,7 @@ class Cancellations(PageCase):
         for page in self.confirm(offer), self.offer(MEMBERSHIP):
             self.assertIn("cannot go onto your card", page.error)
             self.assertIn("/tickets", page.link("Is it our fault"))
-        self.assertIn("Balance ¥0.00", self.visitor.get("/").text)
+        self.assertIn("Balance ¥0 ", self.visitor.get("/").text)
 
     def test_the_store_credit_must_fit_under_balance_max(self):
         offer = self.offer(MEMBERSHIP)
@@ -240,7 +240,7 @@ class Cancellations(PageCase):
 
         self.assertEqual([(page.status, "has changed" in page.error) for page in pages], [(409, True)] * 2)
         self.assertEqual(self.account()["packages"][0]["uses_left"], 8)
-        self.assertIn("Balance ¥0.00", self.visitor.get("/").text)
+        self.assertIn("Balance ¥0 ", self.visitor.get("/").text)
 
     def test_another_member_s_item_or_another_amount_is_not_found(self):
         other = self.sign_in(self.card())

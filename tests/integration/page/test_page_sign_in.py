@@ -73,7 +73,7 @@ class SignIn(PageCase):
         by_pin = visitor.post("/proof", pin=PIN)
 
         self.assertEqual([re.search("Balance (¥\\S+)", page.text)[1] for page in (*pages, by_pin)],
-                         ["¥11.00", "¥22.00", "¥11.00", "¥22.00"])
+                         ["¥11", "¥22", "¥11", "¥22"])
 
     def test_a_number_that_has_signed_in_needs_only_the_code_for_90_days(self):
         member = self.card()
@@ -442,7 +442,7 @@ class SignIn(PageCase):
         self.assertEqual(page.path, "/register")
         self.assertEqual(self.send([member], NOTE), [("skipped", "opted_out")])
         self.assertEqual(self.requests(member), ["not_my_account"])
-        wait_until(lambda: "Balance ¥0.00" in visitor.get("/").text)
+        wait_until(lambda: "Balance ¥0 " in visitor.get("/").text)
 
     def test_while_hq_is_down_the_page_says_so_and_a_member_can_still_opt_out(self):
         visitor = self.sign_in(self.card())

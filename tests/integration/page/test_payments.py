@@ -94,7 +94,7 @@ class Payments(PaymentCase):
             sale = self.spend(member, 110100)
 
         self.assertIn("¥500 ¥50 extra You get ¥550", offers.text)
-        self.assertIn("¥500.50 A top-up of your card, with a bonus of ¥50.00", quote.text)
+        self.assertIn("¥500.50 A top-up of your card, with a bonus of ¥50 ", quote.text)
         self.assertEqual((quote.values("gateway"), sale["balance"]["principal"]), (list(GATEWAYS), 0))
         self.assertIn("Credited", visitor.get(f"/payment?number={numbers[0]}").text)
         self.assertEqual([self.payment(number)["transaction"] for number in numbers],
@@ -252,7 +252,7 @@ class Payments(PaymentCase):
 
         self.assertEqual((again[1]["state"], self.refunded(number), self.principal(member)), ("refunded", 30000, 0))
         self.assertEqual(list(self.gateways.orders[number]["refunds"]), ["RF" + number[2:]])
-        self.assertIn("¥300.00 back", visitor.get("/payment").text)
+        self.assertIn("¥300 back", visitor.get("/payment").text)
 
     @pytest.mark.quick
     def test_cr28_a_member_gets_an_unused_top_up_back_once(self):
@@ -264,7 +264,7 @@ class Payments(PaymentCase):
 
         pages = [visitor.post("/refund", number=offer.values("number")[0]) for _ in range(2)]
 
-        self.assertRegex(offer.text, "Refund ¥500.00 .* Goes back to WeChat Pay Bonus that you lose ¥50.00")
+        self.assertRegex(offer.text, "Refund ¥500 .* Goes back to WeChat Pay Bonus that you lose ¥50 ")
         self.wait_payment(number, state="refunded", refunded_by=None, is_refunded_by_member=True)
         self.assertEqual([page.path for page in pages], [f"/payment?number={number}"] * 2)
         self.assertEqual((self.refunded(number), self.principal(member), self.requests(member)), (50000, 0, []))
@@ -469,7 +469,7 @@ class Payments(PaymentCase):
                     (waiting,) = stack.enter_context(holding([other], "pending"))
                     self.wait_for_lock("trib-crm slow page")
 
-                    self.assertIn("Balance ¥7.00", neighbour.get("/").text)
+                    self.assertIn("Balance ¥7 ", neighbour.get("/").text)
                     self.pay(*(self.start(other, "1", gateway) for gateway in GATEWAYS))
                     self.assertEqual(count_answered([waiting]), 0)
                 self.assertEqual(read_status(waiting), 200)

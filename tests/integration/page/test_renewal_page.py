@@ -32,7 +32,7 @@ class BadInput(RenewalCase):
 
         page = member["visitor"].get("/renewal")
 
-        self.assertRegex(page.text, r"金卡月卡.*¥25.00.*1-month.*2027-03-31.*5 days.*cancel")
+        self.assertRegex(page.text, r"金卡月卡.*¥25 .*1-month.*2027-03-31.*5 days.*cancel")
         self.assertEqual(page.values("method"), ["stored_value", "wechat", "alipay", "external"])
         self.assertNotIn("checked", page.html.partition("<main")[2])
         self.assert_refused(self.consent(member, "wechat", agree=""), 400, "tick the checkbox")
@@ -297,7 +297,7 @@ class InChromium(RenewalCase):
             phone.driver.get(self.public)
             phone.follow("/me")
             phone.follow("/renewal")
-            self.assertIn("¥25.00", phone.look("renewal"))
+            self.assertIn("¥25 ", phone.look("renewal"))
             phone.submit("/renewal/cancel")
 
             phone.look("renewal-cancelled")

@@ -33,6 +33,6 @@ class Wallet(PaymentCase):
         self.pay(number)
         js("answer({ err_msg: 'get_brand_wcpay_request:ok' })")
 
-        wait_until(lambda: "570.00" in js("return document.body?.innerText ?? ''"))
-        self.assertRegex(phone.look("wallet-result"), "已到账 ¥500.00 另赠 ¥50.00 当前余额 ¥570.00 普通会员")
+        wait_until(lambda: "¥570" in js("return document.body?.innerText ?? ''"))
+        self.assertRegex(phone.look("wallet-result"), "已到账 ¥500 另赠 ¥50 当前余额 ¥570 普通会员")
         self.assertNotIn(number, phone.text)

@@ -135,7 +135,7 @@ static void add_tier(struct page_request *r, const struct offer_reader *m, const
 		if (strcmp(p->tier, t->name) != 0 || !offer_is_plan_online(m, i))
 			continue;
 		html(r, "<div><dt>%s<dd>%s %s</div>", tr(r, "付费开通", "To buy it"),
-		     offer_name(m, "rule", p->id), offer_yuan(p->price).text);
+		     offer_name(m, "rule", p->id), html_fen(p->price).text);
 		has_way = true;
 	}
 	if (!has_way)
@@ -241,7 +241,7 @@ static void add_redeemable(struct page_request *r, const struct offer_reader *m,
 	}
 	html(r, tr(r, "<b class=hot>%s 分</b>", "<b class=hot>%s points</b>"), cost.text);
 	if (price > 0)
-		html(r, tr(r, " · 价值 %s", " · worth %s"), offer_yuan(price).text);
+		html(r, tr(r, " · 价值 %s", " · worth %s"), html_fen(price).text);
 	html(r, "</small></span><a class=pill href=/>%s</a></div>", tr(r, "到店兑换", "In store"));
 }
 

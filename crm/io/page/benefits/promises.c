@@ -203,7 +203,7 @@ static void add_condition(struct page_request *r, const json_t *terms)
 	html(r,
 	     tr(r, "朋友入会并消费满 %s，%s 天后到账",
 		"A friend joins and spends %s; your coupon arrives %s days later"),
-	     offer_yuan(page_int(terms, "min_amount")).text, html_count(terms, "wait_days").text);
+	     html_yuan(terms, "min_amount").text, html_count(terms, "wait_days").text);
 }
 
 void promises_add_referral(struct page_request *r)

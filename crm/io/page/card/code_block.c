@@ -69,7 +69,7 @@ static void add_validity(struct page_request *r)
 	strftime(until, sizeof(until), "%H:%M", localtime_r(&until_s, &(struct tm){ 0 }));
 	sqltext_addf(&r->html, "<span data-seconds=%d>", MEMBER_CODE_FRESH_S);
 	html(r, tr(r, "%s 前免密，单日限 %s", "No PIN until %s, up to %s a day"), until,
-	     offer_yuan(page_int(r->member_code, "code_limit")).text);
+	     html_yuan(r->member_code, "code_limit").text);
 	html(r, "</span><b class=hot hidden>%s</b>",
 	     tr(r, "免密已过期，付款需输入密码", "This code is old, and needs your PIN"));
 }

@@ -248,7 +248,7 @@ static void add_sum(struct page_request *r, const json_t *item)
 		html(r, "%s", html_fen(llabs(page_int(item, "amount"))).text);
 	if (page_int(change, "bonus") > 0 && is_kind(item, "top_up") && uses == 0)
 		html(r, tr(r, "<small>含赠送 %s</small>", "<small>With bonus %s</small>"),
-		     offer_yuan(page_int(change, "bonus")).text);
+		     html_yuan(change, "bonus").text);
 	if (uses != 0)
 		html(r, tr(r, "%s%s 次", llabs(uses) == 1 ? "%s%s use" : "%s%s uses"), plus(uses),
 		     html_count(item, "uses").text);

@@ -237,7 +237,7 @@ static void add_actions(struct page_request *r)
 	html(r, "</div></section>");
 }
 
-/* Write the parts that are not 0, such as "¥20.00, 300 points". */
+/* Write the parts that are not 0, such as "¥20, 300 points". */
 static void add_amounts(struct page_request *r, const json_t *item)
 {
 	const char *comma = "";

@@ -96,7 +96,7 @@ static void add_terms(struct page_request *r)
 		"<p>结账时出示会员码即可付款，无需输入密码。常用门店每天最多 %s，其他门店每天合计最多 %s；超出时仍需密码。</p>",
 		"<p>Your member code pays without the PIN: up to %s a day in your usual store, and %s a day in all "
 		"others together. Beyond that, you enter the PIN.</p>"),
-	     offer_yuan(pass_limit_minor(r)).text, offer_yuan(pass_limit_minor(r)).text);
+	     html_fen(pass_limit_minor(r)).text, html_fen(pass_limit_minor(r)).text);
 	html(r, "<p><small>%s</small></p>",
 	     tr(r, "仅对本机有效，为期 180 天。请为手机设置锁屏，不要把会员码截图发给别人。",
 		"This holds for this phone, for 180 days. Lock your phone, and send nobody a picture of the code."));
@@ -112,7 +112,7 @@ void pass_add_checkbox(struct page_request *r)
 	     tr(r, "在本机开启免密支付：出示会员码即可付款，常用门店和其他门店每天各 %s 以内",
 		"Pay by my member code on this phone, without the PIN: up to %s a day in my usual store, and as "
 		"much in all others"),
-	     offer_yuan(pass_limit_minor(r)).text);
+	     html_fen(pass_limit_minor(r)).text);
 	html(r, "</label>");
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/io/json_text.h"
+#include "common/io/rules/offer_words.h"
 #include "common/io/xalloc.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/providers/provider.h"
@@ -268,8 +269,8 @@ struct html_number html_fen(json_int_t fen)
 {
 	struct html_number n;
 
-	snprintf(n.text, sizeof(n.text), "%s¥%lld.%02lld", fen < 0 ? "-" : "", llabs(fen / 100),
-		 llabs(fen % 100));
+	snprintf(n.text, sizeof(n.text), "%s%.30s", fen < 0 ? "-" : "",
+		 offer_yuan(llabs(fen)).text);
 	return n;
 }
 

@@ -100,7 +100,7 @@ struct html_number {
 struct html_number html_count(const json_t *object, const char *field);
 struct html_number html_yuan(const json_t *object, const char *field);
 
-/* So many fen as yuan. */
+/* So many fen as yuan, in the one format of the page and of its offers: "¥1,000", "¥43.45", "-¥6.50". */
 struct html_number html_fen(json_int_t fen);
 
 /* The member's language's text of {"zh", "en"}, else the other one, else `fallback`. Borrowed. */

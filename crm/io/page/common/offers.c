@@ -149,7 +149,7 @@ void offers_add_top_up_banner(struct page_request *r, const json_t *page)
 	html(r,
 	     tr(r, "充 %s <span class=hot>送 %s</span>",
 		"Top up %s, <span class=hot>get %s extra</span>"),
-	     offer_yuan(paid).text, offer_yuan(bonus).text);
+	     html_fen(paid).text, html_fen(bonus).text);
 	html(r, "</b><small>%s</small></div><a class=pill href=/top-up>%s</a></section>",
 	     tr(r, "在线充值，全部门店通用", "Pay online, spend in any store"),
 	     tr(r, "去充值", "Top up"));
@@ -164,13 +164,13 @@ static void add_amount(struct page_request *r, const json_t *step, bool is_chose
 
 	html(r, "<label><input type=radio name=amount value=\"%s\"%s><span><b>",
 	     offer_number(paid, 100).text, is_chosen ? " checked" : "");
-	html_figure(r, offer_yuan(paid).text);
+	html_figure(r, html_fen(paid).text);
 	html(r, "</b>");
 	if (bonus > 0)
 		html(r,
 		     tr(r, "<em>送 %s</em><small>到账 %s</small>",
 			"<em>%s extra</em><small>You get %s</small>"),
-		     offer_yuan(bonus).text, offer_yuan(paid + bonus).text);
+		     html_fen(bonus).text, html_fen(paid + bonus).text);
 	if (page_int(gives, "points") > 0)
 		html(r, tr(r, "<small>送 %s 积分</small>", "<small>With %s points</small>"),
 		     html_count(gives, "points").text);
@@ -246,7 +246,7 @@ void offers_add_limits(struct page_request *r)
 		html(r,
 		     tr(r, "<p class=note>单笔最多充值 %s，卡内本金最多 %s。</p>",
 			"<p class=note>A top-up can be up to %s. Your card holds up to %s, bonus aside.</p>"),
-		     offer_yuan(limits.top_up_max).text, offer_yuan(limits.balance_max).text);
+		     html_fen(limits.top_up_max).text, html_fen(limits.balance_max).text);
 }
 
 void offers_add_terms_link(struct page_request *r, bool is_top_up)
@@ -285,7 +285,7 @@ void offers_add_package_terms(struct page_request *r, const char *id)
 	html(r, tr(r, "%s 次", p->uses == 1 ? "%s use" : "%s uses"), offer_number(p->uses, 1).text);
 	if (p->uses * p->list > p->price)
 		html(r, tr(r, " · 比原价省 %s", " · %s below the list price"),
-		     offer_yuan(p->uses * p->list - p->price).text);
+		     html_fen(p->uses * p->list - p->price).text);
 	if (p->has_valid_days)
 		html(r, tr(r, " · %s 天内有效", " · valid for %s days"),
 		     offer_number(p->valid_days, 1).text);
@@ -305,8 +305,7 @@ static void begin_item(struct page_request *r, const json_t *item, enum html_ico
 
 static void end_item(struct page_request *r, const json_t *item)
 {
-	html(r, "</span><b class=sum>%s</b></button></form>",
-	     offer_yuan(page_int(item, "price")).text);
+	html(r, "</span><b class=sum>%s</b></button></form>", html_yuan(item, "price").text);
 }
 
 void offers_add_packages(struct page_request *r, const json_t *packages)
