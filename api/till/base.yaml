@@ -64,7 +64,8 @@ components:
       scheme: bearer
       description: >-
         A till's token, from `POST /v1/pair`. A lane that is paired for `online` may only get the health and the
-        catalog, close a day without `pos`, quote, make, cancel and refund its own top-ups, quote, sell and refund
+        catalog, close a day without `pos`, quote, make, cancel and refund its own top-ups (also of a package whose
+        whole price is `from_balance`, with the `pin`), quote, sell and refund
         memberships with one tender (`wechat` or `alipay` with `payment_ref`, or `stored_value`, which needs the `pin`
         except for a renewal that is due), cancel such a sale that has not succeeded, claim a coupon, refund any store's
         membership onto the card, get the result of an order, and open a card with an `Idempotency-Key` and without

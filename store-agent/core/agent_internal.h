@@ -184,6 +184,10 @@ void agent_name_card(const struct agent_command *c, const struct agent_loaded *l
 /* agent_online.c: decide a top-up of a lane for `online`; returns as agent_verb_row.decide. */
 enum code agent_online_top_up(const struct agent_case *x);
 
+/* Judge a package that the lane sells from the balance, before its PIN: HQ must have answered, and the price
+ * must be whole. */
+enum code agent_online_judge_package(const struct agent_case *x);
+
 /* Judge such a lane's sale of a membership, or its quote, before it is decided. Returns CODE_HQ_UNREACHABLE without
  * HQ's facts, CODE_PIN_REQUIRED outside the renewal mandate (RN6), and CODE_STORE_LIMIT_REACHED above
  * the daily limit. */

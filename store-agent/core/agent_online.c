@@ -27,6 +27,29 @@ static int64_t paid_on(const struct agent *a, int32_t day)
 	return a->online.day == day ? a->online.paid : 0;
 }
 
+/* The top-up's own decision refuses a package that the rules lack. */
+static enum code judge_price(const struct agent_case *x)
+{
+	const struct top_up_command *cmd = &x->c->top_up;
+	const Trib__V1__Package *p =
+		cmd->package != NULL ? package_find(x->t->rules, cmd->package) : NULL;
+
+	if (p == NULL || cmd->paid + cmd->from_balance >= p->price)
+		return CODE_OK;
+	x->facts->param = cmd->from_balance > 0 ? "from_balance" : "paid";
+	x->facts->detail = DETAIL("线上收银台只能按售价出售次卡",
+				  "a lane for online sells a package only at its price");
+	return CODE_BAD_VALUE;
+}
+
+enum code agent_online_judge_package(const struct agent_case *x)
+{
+	if (!agent_online_lacks_answer(x->a, x->c))
+		return judge_price(x);
+	(void)agent_want_once(x->a, x->c, x->l->account->id, false, x->out);
+	return CODE_HQ_UNREACHABLE;
+}
+
 enum code agent_online_top_up(const struct agent_case *x)
 {
 	struct top_up_command paid = x->c->top_up;
@@ -42,12 +65,9 @@ enum code agent_online_top_up(const struct agent_case *x)
 	code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
 	if (code != CODE_OK)
 		return code;
-	if (cmd->package != NULL && cmd->paid < package_find(x->t->rules, cmd->package)->price) {
-		x->facts->param = "paid";
-		x->facts->detail = DETAIL("线上收银台只能按售价出售次卡",
-					  "a lane for online sells a package only at its price");
-		return CODE_BAD_VALUE;
-	}
+	code = judge_price(x);
+	if (code != CODE_OK)
+		return code;
 	if (cmd->paid > x->a->online.max - paid_on(x->a, x->t->business_day)) {
 		x->facts->detail = DETAIL("今日充值总额将超过 online_top_ups_yuan",
 					  "today's top-ups would exceed online_top_ups_yuan");
@@ -77,7 +97,7 @@ static bool is_credit_by_gateway(const Trib__V1__Entry *e)
 
 bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c)
 {
-	return c->is_for_online && c->verb == AGENT_VERB_SALE && !agent_want_is_answered(a, c);
+	return c->is_for_online && agent_is_purchase(c) && !agent_want_is_answered(a, c);
 }
 
 static bool has_mandate(const struct agent_case *x, const Trib__V1__MembershipPlan *plan)

@@ -46,8 +46,14 @@ static enum code top_up(const struct agent_case *x)
 	struct till_facts *facts = x->facts;
 	enum code code;
 
-	if (x->c->is_for_online)
+	if (x->c->is_for_online && !takes_value)
 		return agent_online_top_up(x);
+	if (x->c->is_for_online) {
+		code = agent_online_judge_package(x);
+		return code == CODE_OK ?
+			       agent_online_judge_shortage(x, with_pin(x, decide_top_up)) :
+			       code;
+	}
 	/* The answer has the balance, and HQ reports other stores' top-ups only to the home. */
 	if (!takes_value && x->l->account->home_store[0] != '\0' &&
 	    agent_want_totals(x->a, x->c, x->l, x->out))

@@ -49,6 +49,7 @@ struct page_route {
 	X("GET", "/top-up", page_show_offers, ACCESS_ACCOUNT) \
 	X("POST", "/top-up", page_quote_top_up, ACCESS_ACCOUNT) \
 	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
+	X("POST", "/package/buy", page_buy_package, ACCESS_ACCOUNT) \
 	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
 	X("GET", "/refund", page_show_refund, ACCESS_ACCOUNT) \
 	X("POST", "/refund", page_refund, ACCESS_ACCOUNT) \

@@ -1,9 +1,12 @@
-/* A member buys a membership, or claims a coupon by its code. ONLINE decides both.
+/* A member buys a membership, pays a package from the balance, or claims a coupon by its code. ONLINE decides both.
  *
  *   GET /memberships ──> POST /membership ──┬──> POST /membership/pay ──> as a top-up, in top_up.c
  *                                           └──> POST /membership/buy: from the balance, with the PIN
+ *   POST /top-up, in top_up.c ─────────────────> POST /package/buy: likewise
  *
  * A PIN and a coupon's code are guesses. Each is counted as wrong before ONLINE sees it, so parallel ones count too. */
+#include "crm/io/page/payments/purchase.h"
+
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -101,6 +104,16 @@ static void add_nonce(struct page_request *r)
 	html(r, "<input type=hidden name=nonce value=\"%s\">", gateway_client_stamp().nonce);
 }
 
+void purchase_end_balance_form(struct page_request *r)
+{
+	add_nonce(r);
+	html_field(
+		r, "pin",
+		tr(r, "用余额支付，请输入支付密码", "To pay from your balance, enter your PIN"), "",
+		"type=password inputmode=numeric pattern=[0-9]{4,12} maxlength=12 autocomplete=off required");
+	html_end_form(r, tr(r, "余额支付", "Pay from my balance"));
+}
+
 static void make_order_no(const struct page_request *r, char ret[32])
 {
 	char nonce[64], text[ACCOUNT_TEXT_BYTES + sizeof(nonce)];
@@ -131,7 +144,10 @@ static bool is_guess_allowed(struct page_request *r, const PGresult *rows)
 static void on_guess_forgotten(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
-	if (json_object_get(r->kept, "error") != NULL)
+	if (strcmp(json_text(json_object_get(r->kept, "error"), "param"), "from_balance") == 0 &&
+	    strcmp(membership_order_code(r->kept), "bad_value") == 0)
+		refuse(r, "payable_changed");
+	else if (json_object_get(r->kept, "error") != NULL)
 		refuse(r, membership_order_code(r->kept));
 	else
 		r->on_answer(r, r->kept);
@@ -271,12 +287,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 	}
 	wallet_add_phone_hint(r);
 	begin_order(r, "/membership/buy", answer);
-	add_nonce(r);
-	html_field(
-		r, "pin",
-		tr(r, "用余额支付，请输入支付密码", "To pay from your balance, enter your PIN"), "",
-		"type=password inputmode=numeric pattern=[0-9]{4,12} maxlength=12 autocomplete=off required");
-	html_end_form(r, tr(r, "余额支付", "Pay from my balance"));
+	purchase_end_balance_form(r);
 	reply(r, tr(r, "确认支付", "Confirm and pay"));
 }
 
@@ -345,8 +356,8 @@ static void on_pin_counted(struct page_request *r, const PGresult *rows)
 	sodium_memzero(pin, sizeof(pin));
 }
 
-/* Without a PIN, ONLINE would take the order for a renewal (RN6). The mistakes count together with those at sign-in. */
-void page_buy_membership(struct page_request *r)
+/* False: the form has no PIN, and the request has ended. */
+static bool require_pin(struct page_request *r)
 {
 	char pin[PIN_MAX + 1];
 	bool has_pin = read_pin(r, pin);
@@ -355,8 +366,59 @@ void page_buy_membership(struct page_request *r)
 	if (!has_pin)
 		page_refuse(r, 400, "请输入 4 至 12 位的支付密码。本次未扣款。",
 			    "Enter your PIN of 4 to 12 digits. You have paid nothing.");
-	else if (read_order(r, "stored_value"))
+	return has_pin;
+}
+
+/* Without a PIN, ONLINE would take the order for a renewal (RN6). The mistakes count together with those at sign-in. */
+void page_buy_membership(struct page_request *r)
+{
+	if (require_pin(r) && read_order(r, "stored_value"))
 		begin_guess(r, page_number_hash(r), on_pin_counted);
+}
+
+static void on_package_sold(struct page_request *r, json_t *answer)
+{
+	(void)answer;
+	html_result(r, tr(r, "已从余额扣款，次卡已放入您的账户。",
+			  "You have paid from your balance. The package is yours."));
+	html(r, "<a class=button href=/coupons#packages>%s</a>",
+	     tr(r, "查看次卡", "See my packages"));
+	page_reply(r, tr(r, "购买成功", "Bought"));
+}
+
+/* One entry takes the money and gives the package, so a crash leaves nothing half done. */
+static void on_package_pin_counted(struct page_request *r, const PGresult *rows)
+{
+	char pin[PIN_MAX + 1], order_no[32];
+
+	if (!is_guess_allowed(r, rows))
+		return;
+	(void)read_pin(r, pin);
+	make_order_no(r, order_no);
+	r->on_answer = on_package_sold;
+	till_client_call(r->d, "POST", "/v1/top-ups", NULL,
+			 json_pack("{s:s, s:s, s:s, s:O, s:O, s:O*}", "order_no", order_no,
+				   "account", r->account, "pin", pin, "package",
+				   json_object_get(r->kept, "package"), "from_balance",
+				   json_object_get(r->kept, "price"), "expected_terms",
+				   json_object_get(r->kept, "terms")),
+			 on_guess_judged, r);
+	sodium_memzero(pin, sizeof(pin));
+}
+
+void page_buy_package(struct page_request *r)
+{
+	char package[RULE_ID_MAX + 1], price[16];
+
+	if (!page_field(r, "package", package, sizeof(package)) || package[0] == '\0' ||
+	    !page_field(r, "price", price, sizeof(price)) || !page_is_digits(price, 1, 12)) {
+		page_refuse_unknown(r);
+		return;
+	}
+	r->kept = json_pack("{s:s, s:I, s:o*}", "package", package, "price",
+			    (json_int_t)atoll(price), "terms", top_up_read_terms(r));
+	if (require_pin(r))
+		begin_guess(r, page_number_hash(r), on_package_pin_counted);
 }
 
 /* ---- coupons ---- */

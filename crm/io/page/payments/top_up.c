@@ -16,6 +16,7 @@
 #include "crm/io/hq_client.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/payments/purchase.h"
 #include "crm/io/page/payments/wallet.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/gateway_client.h"
@@ -263,6 +264,14 @@ static void on_quote(struct page_request *r, json_t *answer)
 	wallet_add_buttons(r);
 	html(r, "</div></form>");
 	wallet_add_phone_hint(r);
+	if (package[0] != '\0') {
+		html_begin_form(r, "/package/buy");
+		html(r,
+		     "<input type=hidden name=price value=%s><input type=hidden name=package value=\"%s\">",
+		     html_count(answer, "paid").text, package);
+		top_up_add_terms(r, answer);
+		purchase_end_balance_form(r);
+	}
 	html(r, "</section><small class=terms>%s</small>",
 	     tr(r, "如无法按以上金额和数量到账，款项将原路退回。",
 		"We refund the payment if we cannot credit these amounts."));

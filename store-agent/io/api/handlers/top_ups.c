@@ -38,10 +38,10 @@ static void read_from_balance(struct command_reader *r)
 		body_refuse(top, "from_balance", CODE_BAD_VALUE,
 			    "余额只能用来购买次卡，不能用来充值",
 			    "the balance can pay for a package, but not for a top-up");
-	if (r->command.is_for_online)
+	if (r->command.is_for_online && body_has(top, "paid"))
 		body_refuse(top, "from_balance", CODE_BAD_VALUE,
-			    "线上收银台只接受 wechat 和 alipay",
-			    "a lane for online takes only wechat and alipay");
+			    "线上收银台须用余额支付全款，不能与其他方式组合",
+			    "on a lane for online, the balance must pay the whole price");
 	command_pin(r);
 	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 }
@@ -81,7 +81,7 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 				 &reason);
 }
 
-/* CR1: a gateway's bill must be able to show that a top-up was invented. */
+/* CR1: a gateway's bill must be able to show that a top-up was invented. The balance needs the PIN instead. */
 static void check_online(struct command_reader *r)
 {
 	const struct top_up_command *t = &r->command.top_up;
@@ -101,7 +101,7 @@ void handle_top_ups(struct call *call)
 	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer_of_top_up);
 
 	read_top_up(r, BODY_REQUIRED);
-	if (call->who.is_for_online)
+	if (call->who.is_for_online && r->command.top_up.from_balance == 0)
 		check_online(r);
 	command_finish(r);
 }
