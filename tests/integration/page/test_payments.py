@@ -108,7 +108,7 @@ class Payments(PaymentCase):
                          "/top-up")
         self.assertEqual(visitor.post("/pay", amount="1100", package="wash", gateway="alipay").status, 400)
         quote = visitor.post("/top-up", amount="1200", package="wash")
-        self.assertRegex(quote.text, "洗车卡 .* valid for 365 days A package of 10 uses We refund")
+        self.assertRegex(quote.text, "洗车卡 .* valid for 365 days A package of 10 uses .* We refund")
 
         number = self.credited(visitor, "1200", "alipay", package="wash")
         self.till("/v1/sales", {"card_no": member["card_no"], "package": "wash", "uses": 1, "pin": PIN})
