@@ -86,8 +86,8 @@ CREATE TABLE trib.store (
 	phone text,
 	address text,
 	city text,
-	-- The opening and the closing minute after local midnight, for each day from Monday to Sunday. A closing is at most
-	-- 1440 minutes after its opening, and equals it if the store is closed on that day. Null: none were entered.
+	-- The opening and the closing minute after local midnight, for each day from Monday to Sunday. A closing is
+	-- at most 1440 minutes after its opening, and equals it if the store is closed on that day. Null: unknown.
 	hours int2[] CHECK (cardinality(hours) = 14),
 	allows_top_ups boolean NOT NULL DEFAULT true -- false after `tribctl store set --top-ups no`
 );

@@ -221,7 +221,8 @@ static int store_set(struct ctl *ctl, const struct args *args)
 	    !args_has(args, "hours"))
 		return say_usage(
 			args->name,
-			T("say what to change: --name, --phone, --address, --city, --hours, --cutoff, --time-zone or --top-ups",
+			T("say what to change: --name, --phone, --address, --city, --hours, "
+			  "--cutoff, --time-zone or --top-ups",
 			  "请指定要修改的内容：--name、--phone、--address、--city、--hours、--cutoff、--time-zone 或 --top-ups"));
 	r = read_hours(args, &hours);
 	if (r != EXIT_OK) {

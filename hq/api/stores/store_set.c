@@ -71,7 +71,8 @@ void call_set_store(struct call *c)
 		call_refuse(
 			c, CODE_MISSING_FIELD, "cutoff_min",
 			"请指定要修改的内容：name、phone、address、city、hours、cutoff_min、time_zone 或 allows_top_ups",
-			"say what to change: name, phone, address, city, hours, cutoff_min, time_zone or allows_top_ups");
+			"say what to change: name, phone, address, city, hours, "
+			"cutoff_min, time_zone or allows_top_ups");
 	else if (!are_valid_hours(call_json(c, "hours")))
 		call_refuse(
 			c, CODE_BAD_VALUE, "hours",

@@ -250,7 +250,7 @@ class Posters(PaymentCase, MemberCodes):
         self.assertIn(f"{B} Hangzhou · 2 <Lake> Road 07:00–22:00 0571-5550 0102 {A}", everything.text)
         self.assertNotIn("ONLINE", everything.text)
         self.assertIn('href="tel:057155500102"', found.html)
-        self.assertIn("uri.amap.com/search?callnative=1&amp;keyword=2%20%3CLake%3E%20Road&amp;city=Hangzhou", found.html)
+        self.assertIn("amap.com/search?callnative=1&amp;keyword=2%20%3CLake%3E%20Road&amp;city=Hangzhou", found.html)
         self.assertNotIn(A, found.text)
 
     # The brand

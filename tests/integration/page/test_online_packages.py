@@ -68,6 +68,7 @@ class PackageFromBalance(PaymentCase):
 
         self.assertEqual(self.owned(member), (305000 - PRICE, 10))
 
+    @pytest.mark.slow
     def test_the_lane_takes_only_the_whole_price_and_only_with_the_pin(self):
         member = self.card(300000)
 

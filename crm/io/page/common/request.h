@@ -210,8 +210,8 @@ bool page_lift_opt_outs(struct page_request *r, const char *class);
 
 /* ---- ends ---- */
 
-/* Let the page to come refresh itself after so many seconds, and when the member returns to it. The script keeps what is
- * shown until a fetch succeeds. The refreshing ends with a page that does not call this. It has no effect in a POST. */
+/* Let the page to come refresh itself after so many seconds, and when the member returns to it. The script keeps what
+ * is shown until a fetch succeeds. The refreshing ends with a page that does not call this. A POST ignores it. */
 void page_refresh(struct page_request *r, unsigned seconds);
 
 /* The same, but the timer fetches this path, which is copied. With 0 seconds there is no timer. */
