@@ -2,7 +2,9 @@
 
 import pytest
 
+from console_case import open_browser
 from member_page import PageCase, Visitor
+from page_browser import Phone
 
 WHY = ("--reason", "a test")
 
@@ -36,6 +38,27 @@ class StoreHours(PageCase):
 
         self.assertEqual([(error["code"], error["param"]) for error in errors], [("bad_value", "hours")] * 4)
         self.assertEqual(self.hours(), [420, 1860] * 7)
+
+    def test_the_console_sets_hours_by_weekday_and_the_list_fits_a_phone(self):
+        self.set_hours([420, 1320] * 7)
+        self.chain.tribctl("store", "set", "0101", "--city", "杭州", "--address", "西湖区示范路 101 号",
+                           "--phone", "0571-5550 0101", *WHY)
+        console, phone = open_browser(self.chain, self.addCleanup), open_browser(self.chain, self.addCleanup, Phone)
+        console.sign_in("approver1")
+        console.move("/stores?store=0101")
+        console.see("07:00-22:00", ".facts")
+
+        console.click("Edit")
+        console.choose("Opening days", "Hours for each day of the week")
+        console.type("Saturday", "9 to 5")
+        console.submit(refused="Write the hours")
+        console.type("Saturday", "18:00-02:00")
+        console.look("store-hours")
+        console.submit()
+        phone.begin(f"{self.public}/stores", "zh")
+
+        self.assertEqual(self.hours(), [420, 1320] * 5 + [1080, 1560, 420, 1320])
+        self.assertIn("杭州 · 西湖区示范路 101 号", phone.look("stores-hours"))
 
     def test_only_an_empty_list_removes_the_hours(self):
         self.set_hours([0, 1440] * 7)
