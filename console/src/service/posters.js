@@ -1,5 +1,5 @@
 // Each store's posters. Whoever joins by their QR codes becomes a member of that store.
-import { ElButton, html, watch } from '../libraries.js'
+import { ElButton, html, ref, watch } from '../libraries.js'
 import { said, t } from '../language.js'
 import { get, getPages, load } from '../api.js'
 import { withoutEmpty } from '../parts/crm.js'
@@ -24,10 +24,36 @@ function headlines(canRegister) {
   ]
 }
 
-const Poster = ({ poster, brand, canRegister }) => html`<article class="poster" style=${{ background: brand.color }}>
+const isGiftPrinted = ref(true)
+
+const Gift = ({ gift }) => html`<p class="gift">
+  <b>${t('入会即送券', 'Join for a coupon')}</b>
+  ${said(gift)}
+  <small>${t('限新会员，数量有限，以扫码页面为准', 'For new members, while the page offers it')}</small>
+</p>`
+
+const GiftChoice = () => html`<label class="note">
+  <input
+    type="checkbox"
+    checked=${isGiftPrinted.value}
+    onChange=${event => {
+      isGiftPrinted.value = event.target.checked
+    }}
+  />
+  ${t('印上开卡礼。活动修改或结束后，请更换海报。', 'Print the welcome coupon. Replace the posters when it changes or ends.')}
+</label>`
+
+const Poster = ({ poster, brand, canRegister, gift }) => html`<article
+  class="poster"
+  style=${{ background: brand.color }}
+>
   <${ChainName} brand=${brand} />
   <strong>${headlines(canRegister)[0]}</strong>
-  <p>${headlines(canRegister)[1]}</p>
+  ${
+    gift && isGiftPrinted.value && !isForOrdering()
+      ? html`<${Gift} gift=${gift} />`
+      : html`<p>${headlines(canRegister)[1]}</p>`
+  }
   <${QrCode} key=${urlOf(poster)} text=${urlOf(poster)} />
   <h2>${said(poster.name)}</h2>
   <small>${[poster.address, poster.phone].filter(Boolean).join(' · ')}</small>
@@ -79,13 +105,14 @@ function advice(canRegister) {
 const printLabel = ({ items, next }) =>
   next ? t(`打印前 ${items.length} 张`, `Print the first ${items.length}`) : t('打印', 'Print')
 
-const List = ({ items, brand, can_register: canRegister, next, more }) => html`
+const List = ({ items, brand, can_register: canRegister, gift, next, more }) => html`
   <p class="note">
     ${advice(canRegister)}${' '}
     ${t('店名、地址和电话在“门店”中修改。', 'Names, addresses and phone numbers are set under Stores.')}
   </p>
+  ${gift && !isForOrdering() && html`<${GiftChoice} />`}
   <div class="posters">
-    ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister }} />`)}
+    ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister, gift }} />`)}
   </div>
   ${next && html`<${More} show=${more} />`}`
 

@@ -8,6 +8,7 @@
 #include "crm/io/brand/brand.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
+#include "crm/io/page/benefits/promises.h"
 #include "crm/io/page/common/admission.h"
 #include "crm/io/page/common/frame.h"
 #include "crm/io/page/common/html.h"
@@ -169,6 +170,8 @@ static void run(struct page_request *r)
 		page_admit_reception(r);
 	else if (!r->has_entered_code || (is_post(r) && r->route->access == ACCESS_NONE))
 		admit(r);
+	else if (http_has_query(r->req, "watch") && !page_admit_watch(r))
+		page_send(r, 204, "text/plain", "");
 	else
 		use_session(r);
 }
@@ -179,6 +182,7 @@ static void begin(struct page_request *r)
 
 	read_language(r);
 	stores_remember_poster(r);
+	promises_remember_referrer(r);
 	has_cookie = page_read_cookie(r);
 	if (is_post(r) && (!has_cookie || !has_csrf_token(r)))
 		page_refuse(

@@ -22,6 +22,8 @@ struct page_route {
 	X("POST", "/proof", page_check_proof, ACCESS_NUMBER_BY_SMS) \
 	X("GET", "/not-mine", page_show_not_mine, ACCESS_NUMBER_BY_SMS) \
 	X("POST", "/not-mine", page_disown, ACCESS_NUMBER_BY_SMS) \
+	X("GET", "/help", page_show_help, ACCESS_NONE) \
+	X("POST", "/help", page_ask_for_help, ACCESS_NUMBER_BY_SMS) \
 	X("POST", "/sign-out", page_sign_out, ACCESS_NONE) \
 	X("GET", "/pass", page_show_pass, ACCESS_ACCOUNT_UNBLOCKED) \
 	X("POST", "/pass", page_get_pass, ACCESS_ACCOUNT_UNBLOCKED) \
@@ -60,6 +62,7 @@ struct page_route {
 	X("GET", "/top-up", page_show_offers, ACCESS_ACCOUNT) \
 	X("POST", "/top-up", page_quote_top_up, ACCESS_ACCOUNT) \
 	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
+	X("POST", "/package/buy", page_buy_package, ACCESS_ACCOUNT) \
 	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
 	X("GET", "/refund", page_show_refund, ACCESS_ACCOUNT) \
 	X("POST", "/refund", page_refund, ACCESS_ACCOUNT) \
@@ -124,6 +127,9 @@ page_handler page_admit_reception;
 
 /* The first page for a browser with ACCESS_ACCOUNT. */
 page_handler page_show_account;
+
+/* The same for the script, which gets 204 while that page would show nothing new. */
+page_handler page_watch_account;
 
 /* Ask HQ for the accounts of the request's number. `next` gets the row of the statement `accounts` in sign_in.sql. */
 void page_find_accounts(struct page_request *r, page_rows_handler *next);

@@ -74,7 +74,6 @@ class PhoneAtCounter(PaymentCase):
     def register(self, number):
         self.phone.submit("/sign-in", phone=number)
         self.enter_sms("/code", number)
-        self.phone.follow("/register")
         self.phone.find("[name=pass]").click()
         self.phone.look("register")
         self.phone.submit("/register", name="林悦", pin=PIN, pin_again=PIN)
@@ -124,7 +123,9 @@ class PhoneAtCounter(PaymentCase):
         phone, number = self.phone, self.new_phone()
         wait_until(lambda: "入会即送" in self.visit("/?store=0101"), every=0.5)
         self.register(number)
-        wait_until(lambda: "新客见面礼" in self.visit("/coupons"), every=0.5)
+        wait_until(lambda: phone.driver.execute_script(  # without a reload
+            "return document.querySelector('.figures [href=\"/coupons\"] b')?.innerText") == "1", every=0.5)
+        self.assertIn("新客见面礼", self.visit("/coupons"))
         self.assertNotIn("付款需输入密码", self.visit("/"))
         phone.follow("/top-up")
         phone.submit("/pay", other_amount="600")
@@ -133,7 +134,7 @@ class PhoneAtCounter(PaymentCase):
         self.pay(payment)
         self.wait_payment(payment, state="credited")
         self.chain.wait_booked()
-        self.assertIn("650.00", self.visit("/"))
+        self.assertIn("¥650 ", self.visit("/"))
         phone.look("member-code")
         code = self.read_screen()
         wait_until(lambda: self.held_by_store(code) >= 2000)
@@ -146,7 +147,7 @@ class PhoneAtCounter(PaymentCase):
             self.next_sale()
         self.chain.wait_at_rest()
 
-        self.assertIn("630.00", self.visit("/"))
+        self.assertIn("¥630 ", self.visit("/"))
         self.chain.tribctl("books", "check")
 
     def test_the_offline_store_queues_a_code_without_the_pin(self):
@@ -174,7 +175,7 @@ class PhoneAtCounter(PaymentCase):
         wait_until(lambda: not self.chain.till("0101", "GET", "/v1/queued-orders")[2]["orders"], every=0.2)
         self.chain.wait_at_rest()
 
-        self.assertIn("50.00", self.visit("/"))
+        self.assertIn("¥50 ", self.visit("/"))
 
     def test_case_15_a_scanner_that_pauses_after_46_digits_makes_one_scan_which_is_stored_nowhere(self):
         member = self.member_with_pass(10000)

@@ -73,7 +73,7 @@ class SignIn(PageCase):
         by_pin = visitor.post("/proof", pin=PIN)
 
         self.assertEqual([re.search("Balance (¥\\S+)", page.text)[1] for page in (*pages, by_pin)],
-                         ["¥11.00", "¥22.00", "¥11.00", "¥22.00"])
+                         ["¥11", "¥22", "¥11", "¥22"])
 
     def test_a_number_that_has_signed_in_needs_only_the_code_for_90_days(self):
         member = self.card()
@@ -399,6 +399,36 @@ class SignIn(PageCase):
         self.call("POST", "/v1/cards/replace", {"card_no": "80012345", "new_card_no": "80019945", **why})
         self.assertEqual([is_proof(digits) for digits in ("2345", "9945")], [False, True])
 
+    def test_one_button_sends_the_code_again_and_the_code_leads_a_stranger_to_the_form(self):
+        visitor, phone = Visitor(self.public), self.new_phone()
+        self.ask_code(visitor, phone)
+        self.set_time(13)
+
+        again = visitor.post("/sign-in", again="yes")
+        wait_until(lambda: len(self.codes(phone)) == 2)
+        form = visitor.post("/code", code=self.codes(phone)[-1])
+
+        self.assertRegex(again.text, "sent a new code.*Send it again")
+        self.assertEqual(form.path, "/register")
+        self.assertNotRegex(form.html, "/renewal|/messages")
+        self.assertEqual(Visitor(self.public).post("/sign-in", again="yes").status, 400)
+
+    def test_a_member_without_card_and_pin_gets_the_stores_numbers_and_a_ticket(self):
+        self.chain.tribctl("store", "set", "0101", "--phone", "0571-5550 0101", "--reason", "a test")
+        member, anybody = self.card(), Visitor(self.public)
+        visitor, stranger = self.prove_number(member["phone"]), self.prove_number(self.new_phone())
+
+        pages = visitor.get(visitor.get("/").link("Forgot my PIN")), anybody.get(anybody.get("/").link("Cannot sign"))
+        anybody.post("/sign-in", phone=member["phone"])
+        anybody.post("/help")
+        before = self.requests(member)
+        sent = [who.post("/help") for who in (visitor, visitor, stranger)]
+
+        self.assertEqual([("tel:057155500101" in page.html, "call me" in page.text) for page in pages],
+                         [(True, True), (True, False)])
+        self.assertEqual([(page.status, "will call" in page.text) for page in sent], [(200, True)] * 2 + [(404, False)])
+        self.assertEqual((before, self.requests(member)), ([], ["access"]))
+
     def test_not_my_account_stops_its_messages_and_allows_a_registration(self):
         member = self.card(5000)
         visitor = self.prove_number(member["phone"])
@@ -409,10 +439,10 @@ class SignIn(PageCase):
         visitor.post("/register", name="李静", pin=PIN, pin_again=PIN)
 
         self.assertIn("Confirm that it is you", refused.text)
-        self.assertIn("has no account", page.text)
+        self.assertEqual(page.path, "/register")
         self.assertEqual(self.send([member], NOTE), [("skipped", "opted_out")])
         self.assertEqual(self.requests(member), ["not_my_account"])
-        wait_until(lambda: "Balance ¥0.00" in visitor.get("/").text)
+        wait_until(lambda: "Balance ¥0 " in visitor.get("/").text)
 
     def test_while_hq_is_down_the_page_says_so_and_a_member_can_still_opt_out(self):
         visitor = self.sign_in(self.card())

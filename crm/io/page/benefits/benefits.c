@@ -6,6 +6,7 @@
 #include "common/io/json_text.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
+#include "crm/io/page/common/tier_colours.h"
 #include "crm/io/page/benefits/promises.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
@@ -71,7 +72,7 @@ static void add_own_tier(struct page_request *r, const struct offer_reader *m, c
 	const char *until = json_text(page, "tier_until");
 
 	html(r, "<section class=\"face %s\"><div class=row><strong class=grow>%s</strong>",
-	     m->n_tiers > 0 ? "gold" : "plain",
+	     m->n_tiers > 0 ? tier_colour(r, m->tiers[0]) : "plain",
 	     html_name(r, json_object_get(page, "tier_name"), tr(r, "普通会员", "Member")));
 	html(r, "<span class=badge>");
 	html_icon(r, ICON_CROWN);
@@ -134,7 +135,7 @@ static void add_tier(struct page_request *r, const struct offer_reader *m, const
 		if (strcmp(p->tier, t->name) != 0 || !offer_is_plan_online(m, i))
 			continue;
 		html(r, "<div><dt>%s<dd>%s %s</div>", tr(r, "付费开通", "To buy it"),
-		     offer_name(m, "rule", p->id), offer_yuan(p->price).text);
+		     offer_name(m, "rule", p->id), html_fen(p->price).text);
 		has_way = true;
 	}
 	if (!has_way)
@@ -240,7 +241,7 @@ static void add_redeemable(struct page_request *r, const struct offer_reader *m,
 	}
 	html(r, tr(r, "<b class=hot>%s 分</b>", "<b class=hot>%s points</b>"), cost.text);
 	if (price > 0)
-		html(r, tr(r, " · 价值 %s", " · worth %s"), offer_yuan(price).text);
+		html(r, tr(r, " · 价值 %s", " · worth %s"), html_fen(price).text);
 	html(r, "</small></span><a class=pill href=/>%s</a></div>", tr(r, "到店兑换", "In store"));
 }
 

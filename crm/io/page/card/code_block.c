@@ -1,21 +1,17 @@
 #include "crm/io/page/card/code_block.h"
 
-#include <qrencode.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "common/core/member_code.h"
 #include "common/io/json_text.h"
-#include "common/io/xalloc.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/offers.h"
 #include "crm/io/page/card/pass.h"
 #include "crm/io/providers/provider.h"
 
-#define QR_VERSION 3 /* 29 by 29 modules */
-#define QR_MARGIN 4
 #define RELOAD_S 60
 #define RELOADS_MAX 10
 #define CALLS_MAX 64 /* a third of the requests that may run (CR23) */
@@ -52,52 +48,14 @@ void code_block_fetch(struct page_request *r, page_handler *next)
 			      r);
 }
 
-/* A code has some 700 numbers, for which printf() is slow. */
-static void add_number(struct sqltext *t, const char *before, int n)
-{
-	char digits[12], *end = digits + sizeof(digits), *p = end;
-
-	do {
-		*--p = (char)('0' + n % 10);
-		n /= 10;
-	} while (n > 0);
-	sqltext_add(t, before);
-	sqltext_add_part(t, p, (size_t)(end - p));
-}
-
-/* Each run of dark modules in a row is one stroke. */
-void code_block_add_qr(struct page_request *r, const char *code, const char *label)
-{
-	QRcode *qr = xcheck(QRcode_encodeString(code, QR_VERSION, QR_ECLEVEL_Q, QR_MODE_8, 1));
-	int side = qr->width + 2 * QR_MARGIN;
-
-	html(r, "<svg class=qr role=img aria-label=\"%s\" data-code=\"%s\"", label, code);
-	sqltext_addf(&r->html, " viewBox=\"0 0 %d %d\"><path d=\"", side, side);
-	for (int y = 0; y < qr->width; y++) {
-		for (int x = 0; x < qr->width; x++) {
-			int from = x;
-
-			while (x < qr->width && (qr->data[y * qr->width + x] & 1) != 0)
-				x++;
-			if (x == from)
-				continue;
-			add_number(&r->html, "M", from + QR_MARGIN);
-			add_number(&r->html, " ", y + QR_MARGIN);
-			add_number(&r->html, ".5h", x - from);
-		}
-	}
-	html(r, "\"/></svg>");
-	QRcode_free(qr);
-}
-
 /* The address counts the reloads, so that a page which was left open stops asking HQ. */
 static void add_reload(struct page_request *r)
 {
 	const char *given = http_query(r->req, "reload");
 	long n = given != NULL && page_is_digits(given, 1, 2) ? strtol(given, NULL, 10) : 0;
-	char path[32];
+	char path[64];
 
-	snprintf(path, sizeof(path), "/?reload=%ld", n + 1);
+	snprintf(path, sizeof(path), "/?reload=%ld&seen=%s", n + 1, r->seen);
 	page_refresh_from(r, n < RELOADS_MAX ? RELOAD_S : 0, path);
 	html(r, " · <a href=/>%s</a>", tr(r, "刷新", "Reload"));
 }
@@ -111,7 +69,7 @@ static void add_validity(struct page_request *r)
 	strftime(until, sizeof(until), "%H:%M", localtime_r(&until_s, &(struct tm){ 0 }));
 	sqltext_addf(&r->html, "<span data-seconds=%d>", MEMBER_CODE_FRESH_S);
 	html(r, tr(r, "%s 前免密，单日限 %s", "No PIN until %s, up to %s a day"), until,
-	     offer_yuan(page_int(r->member_code, "code_limit")).text);
+	     html_yuan(r->member_code, "code_limit").text);
 	html(r, "</span><b class=hot hidden>%s</b>",
 	     tr(r, "免密已过期，付款需输入密码", "This code is old, and needs your PIN"));
 }
@@ -149,7 +107,7 @@ void code_block_add(struct page_request *r, const json_t *page)
 		code = member_code_of(MEMBER_CODE_PAY, id, crm_wall_ms() / 1000);
 	member_code_format(&code, text);
 	html(r, "<div class=code>");
-	code_block_add_qr(r, text, tr(r, "会员码", "Member code"));
+	html_qr(r, text, tr(r, "会员码", "Member code"));
 	html(r, "<b>%s</b><small>",
 	     tr(r, "结账时出示，可积分、用券、付款", "Show this code when you pay"));
 	add_hint(r, &code, page);

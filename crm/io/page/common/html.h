@@ -65,6 +65,9 @@ void html_back(struct page_request *r);
 /* A number for a large font. A leading ¥ is smaller. */
 void html_figure(struct page_request *r, const char *text);
 
+/* A short text as a QR code with this label. */
+void html_qr(struct page_request *r, const char *code, const char *label);
+
 /* The headline of sign-in and registration. The page gets the chain's colour, logo and name. */
 void html_hero(struct page_request *r);
 
@@ -106,7 +109,7 @@ struct html_number {
 struct html_number html_count(const json_t *object, const char *field);
 struct html_number html_yuan(const json_t *object, const char *field);
 
-/* So many fen as yuan. */
+/* So many fen as yuan, in the one format of the page and of its offers: "¥1,000", "¥43.45", "-¥6.50". */
 struct html_number html_fen(json_int_t fen);
 
 /* The member's language's text of {"zh", "en"}, else the other one, else `fallback`. Borrowed. */

@@ -42,6 +42,7 @@ struct page_frame {
 	bool is_refreshed; /* this and the next two are set by page_refresh_from() */
 	unsigned refresh_s;
 	char refresh_path[64];
+	char watch_path[64]; /* the script asks it every few seconds; 204 means no change */
 };
 
 typedef void page_handler(struct page_request *r);
@@ -78,6 +79,8 @@ struct page_request {
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */
 	json_t *member_code; /* HQ's answer to code_block_fetch(); owned, or NULL */
+	json_t *news; /* the item of news_fetch(); owned, or NULL */
+	char seen[17]; /* a digest of what the first page shows */
 	char text[32];
 	unsigned n_tries;
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
@@ -207,6 +210,9 @@ bool page_admit_quote(const struct page_request *r);
  * False: there were too many, in all or from this network. */
 bool page_admit_wechat_call(const struct page_request *r);
 
+/* Count a script's question whether its page has changed. False: there were too many, in all or for this number. */
+bool page_admit_watch(const struct page_request *r);
+
 /* Count a call, and make it as till_client_call() does, with the request as the context. */
 void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,
 		     json_t *body, http_done *done);
@@ -221,8 +227,8 @@ bool page_lift_opt_outs(struct page_request *r, const char *class);
 
 /* ---- ends ---- */
 
-/* Let the page to come refresh itself after so many seconds, and when the member returns to it. The script keeps what is
- * shown until a fetch succeeds. The refreshing ends with a page that does not call this. It has no effect in a POST. */
+/* Let the page to come refresh itself after so many seconds, and when the member returns to it. The script keeps what
+ * is shown until a fetch succeeds. The refreshing ends with a page that does not call this. A POST ignores it. */
 void page_refresh(struct page_request *r, unsigned seconds);
 
 /* The same, but the timer fetches this path, which is copied. With 0 seconds there is no timer. */
