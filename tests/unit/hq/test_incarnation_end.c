@@ -40,6 +40,16 @@ static void a_running_host_is_fenced_only_after_a_confirmation(void **state)
 	}
 }
 
+static void open_online_orders_prevent_only_a_closing(void **state)
+{
+	struct end_case closing = plain(END_CLOSE), replacing = plain(END_REPLACE);
+
+	(void)state;
+	closing.has_online_orders = replacing.has_online_orders = closing.is_confirmed = true;
+	assert_int_equal(incarnation_end_decide(&closing), END_ONLINE_ORDERS_OPEN);
+	assert_int_equal(incarnation_end_decide(&replacing), END_DO_FENCE);
+}
+
 static void a_confirmation_gives_up_queued_orders_only_if_their_host_is_gone(void **state)
 {
 	struct end_case c = plain(END_REPLACE);
@@ -118,6 +128,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_verb_works_without_an_incarnation),
 		cmocka_unit_test(a_running_host_is_fenced_only_after_a_confirmation),
+		cmocka_unit_test(open_online_orders_prevent_only_a_closing),
 		cmocka_unit_test(a_confirmation_gives_up_queued_orders_only_if_their_host_is_gone),
 		cmocka_unit_test(fencing_needs_no_approval_unless_it_releases),
 		cmocka_unit_test(a_release_alone_is_done_or_proposed_in_any_state_of_the_store),

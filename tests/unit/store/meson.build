@@ -18,7 +18,7 @@ store_fixture = static_library('store_fixture', 'store_fixture.c', 'days.c', 'gr
 foreach name : ['agent_cancel', 'agent_clock', 'agent_close', 'agent_code', 'agent_day', 'agent_disk',
     'agent_gate', 'agent_link', 'agent_return', 'agent_till', 'agent_wants', 'fingerprint',
     'journal', 'member', 'pin', 'history', 'rate', 'seal_verify', 'discovery',
-    'store_health', 'holdings_run', 'queue', 'payment']
+    'store_health', 'holdings_run', 'queue', 'payment', 'online_order']
   test('store_' + name,
     executable('test_store_' + name, 'test_@0@.c'.format(name), link_with: store_fixture,
       dependencies: [store_io, cmocka]),
