@@ -7,7 +7,9 @@ import datetime
 import html
 import json
 import re
+import secrets
 import time
+import types
 import urllib.parse
 import urllib.request
 
@@ -15,7 +17,7 @@ from counter_case import MANAGER_PIN, WHY, CounterChain, Device
 from harness import wait_until
 from member_page import PIN
 from merchants import collect_in_stores
-from message_case import ZONE, MessageChain
+from message_case import ZONE, MessageChain, as_uuid
 from ordering_case import CATALOG, OrderingCase
 from payment_case import PaymentCase
 from restore_case import BackedUpChain
@@ -77,7 +79,7 @@ class Board:
     def ask(self, call, body=None):
         """As Device.ask(), but the employee signs in again if a step of the clock has locked the counter."""
         answer = self.device.ask(call, body)
-        if answer[0] == "staff_required":
+        if answer[0] == "sign_in_required":
             self.device.sign_in(self.staff, self.pin)
             answer = self.device.ask(call, body)
         return answer
@@ -173,6 +175,9 @@ class OrderCase(OrderingCase, PaymentCase):
         hosts = [host for host in cls.chain.stores() if host["store"] != "ONLINE"]
         collect_in_stores(cls.chain, cls.gateways)
         wait_wallets(cls.chain, hosts)
+        for host in hosts:
+            cls.change_store(host["store"], "ordering", orders_per_quarter=500)
+            cls.chain.wait_settings(host["store"])
         cls.boards = {host["store"]: cls.pair_board(host["store"]) for host in hosts}
 
     @classmethod
@@ -225,19 +230,28 @@ class OrderCase(OrderingCase, PaymentCase):
     def pass_time(self, seconds):
         assert seconds > 0
         self.chain.go_to(self.chain.now() + datetime.timedelta(seconds=seconds))
-        self.gateways.ahead_s = self.chain.ahead_s
+        self.gateways.ahead_s, then_ms = self.chain.ahead_s, 1000 * self.chain.now().timestamp()
+        for store, board in self.boards.items():  # a host follows a step of its clock when its relay confirms it
+            if self.chain.is_online(self.chain.store(store)):
+                wait_until(lambda b=board: b.expect(200, "GET board")["now_ms"] >= then_ms)
 
     # Customers
 
     def silver(self, store="0101", coupon=True):
-        """A member's Customer, with 330.00 from an online top-up and the welcome coupon. It has the `member` too."""
-        member = self.card()
-        customer = self.customer(member, store)
-        customer.member, visitor = member, customer.visitor
+        """A silver member with 330.00 from an online top-up, and the welcome coupon."""
+        customer = self.member_with(store=store)
+        visitor = customer.visitor
         self.credited(visitor, 300)
         if coupon:
             visitor.post("/coupon", code="WELCOME1", nonce=visitor.get("/coupon").values("nonce")[0])
         wait_until(lambda: self.holdings(customer) == (33000, 0, coupon) and self.facts(customer).get("tier"))
+        return customer
+
+    def member_with(self, paid=0, store="0101"):
+        """A member's Customer, whose card was topped up in store 0101. It has the `member` too."""
+        member = self.card(paid)
+        customer = self.customer(member, store)
+        customer.member = member
         return customer
 
     def facts(self, customer):
@@ -248,8 +262,16 @@ class OrderCase(OrderingCase, PaymentCase):
         """(balance, points, coupons) by the books, when they have all entries."""
         self.chain.wait_booked()
         facts = self.facts(customer)
-        return facts["balance"], facts["points"], sum(
+        owed = self.chain.sql("SELECT points_owed FROM trib.account"
+                              f" WHERE account = trib.parse_account('{customer.member['account']}')")[0][0]
+        return facts["balance"], facts["points"] - int(owed), sum(
             item["kind"] == "coupons" and not item.get("is_over") for item in facts.get("items") or [])
+
+    def sell_to(self, customer, amount, store="0101", sku="MUG", **fields):
+        """A till's sale of one line for cash."""
+        sale = {"card_no": customer.member["card_no"], "lines": [{"sku": sku, "qty": 1000, "amount": amount}], **fields}
+        payable = self.chain.till(store, "POST", "/v1/quotes", sale)[2]["payable"]
+        return self.till("/v1/sales", {**sale, "tenders": [{"type": "cash", "amount": payable}]}, store)
 
     def fill(self, customer):
         customer.add("Latte", "Oat milk")
@@ -291,8 +313,45 @@ class OrderCase(OrderingCase, PaymentCase):
         except AssertionError:
             self.fail(f"the gateway keeps {self.gateways.kept(order.payment)}, not {fen}: {order.text()}")
 
+    def copy(self, order, column="state"):
+        """A column of trib-crm's row; or None."""
+        rows = self.chain.sql(f"SELECT {column} FROM crm.online_order WHERE number = '{order.number}'")
+        return rows[0][0] if rows else None
+
     def entries(self, order):
         """[(store, kind, amount)] of the booked entries with the order's number."""
         self.chain.wait_booked()
         return [(store, kind, int(amount or 0)) for store, kind, amount in self.chain.sql(
             f"SELECT store, kind, amount FROM book.journal_entry WHERE order_no = '{order.number}' ORDER BY at, seq")]
+
+    # An intruder, who writes trib-crm's table, and calls HQ with its token
+
+    def host_ids(self, store="0101"):
+        node, incarnation = self.chain.sql(f"SELECT node, incarnation FROM book.ordering_stores('{store}')")[0]
+        return {"node": int(node), "incarnation": int(incarnation)}
+
+    @staticmethod
+    def new_order():
+        return types.SimpleNamespace(number="OD" + secrets.token_hex(12).upper())
+
+    def authorize(self, order, member, amount, store="0101", **proof):
+        status, answer = self.call("POST", "/v1/crm/order-authorizations", {
+            "account": member["account"], "order_no": order.number, "amount": amount, **self.host_ids(store), **proof},
+            self.crm_token())
+        self.assertEqual(status, 200, answer)
+        return answer["result"]
+
+    def write_order(self, order, member=None, bags=1, **cart):
+        """Without `lines`, it is of canvas bags at 29.00."""
+        cart = {"lines": [{"sku": "BAG", "qty": bags}], **({} if "gift_points" in cart else {"payable": 2900 * bags}),
+                **({"account": member["account"]} if member else {}), **cart}
+        row = {"number": order.number, "store": "0101", **self.host_ids(), "cart": cart, "lines": [], "shelf": 0,
+               "account": member and as_uuid(member["account"])}
+        self.chain.sql(f"SELECT crm.create_order($${json.dumps(row)}$$, now())")
+
+    def forge(self, order, *args, **cart):
+        """Write an order. Returns the host's first result: a state, or the reason for which it has closed the order."""
+        self.ring()
+        self.write_order(order, *args, **cart)
+        return wait_until(lambda: self.copy(order) != "sending" and (self.copy(order) != "unpaid" or "wallet" in cart)
+                          and self.copy(order, "coalesce(reason, state)"))

@@ -31,8 +31,11 @@ class CopyCase(Cards, RestoreCase):
     """HQ, the relay and the store `own` are on the machine that is lost. The store `other` has a host of its own."""
 
     def setUp(self):
-        self.chain = self.enterContext(BackedUpChain(stores=2, regions=1, online_wait_ms=3000))
-        self.own, self.other = self.chain.stores()
+        self.use(self.enterContext(BackedUpChain(stores=2, regions=1, online_wait_ms=3000)))
+
+    def use(self, chain):
+        self.chain = chain
+        self.own, self.other = chain.stores()
         self.relay, self.lost = self.chain.relay(1), [self.own]
         self.database = books.Database(self.chain.hq()["postgres"])
         self.enterContext(mock.patch.object(books, "of_hq", lambda hq: self.database))
@@ -50,7 +53,7 @@ class CopyCase(Cards, RestoreCase):
     def copy(self, *online):
         """Returns the size of the spool's copy."""
         self.chain.wait_at_rest(*online)
-        recent.write_members(None, self.cut_at["member_no"])
+        recent.write_members(None, self.cut_at)
         recent.write_spool(types.SimpleNamespace(call=self.call_relay), self.cut_at["streams"])
         return os.path.getsize(f"{self.relay['data']}/spool.copy")
 
