@@ -470,7 +470,7 @@ void cart_add_line(struct page_request *r, const struct menu_cart_line *l, bool 
 	for (size_t i = 0; i < l->n_options; i++)
 		html(r, "%s%s", i > 0 ? " / " : "", l->options[i]->name);
 	if (l->n_options == 0)
-		html(r, "%s / %s", menu_price(l->unit_price).text,
+		html(r, "%s / %s", html_fen(l->unit_price).text,
 		     row->unit != NULL ? row->unit : tr(r, "份", "piece"));
 	if (row->lead_hours > 0)
 		html(r, tr(r, " · 需提前 %s 小时", " · %s hours’ notice"),

@@ -90,7 +90,7 @@ static void add_lines(struct page_request *r)
 		cart_add_line(r, &l, is_gift(r));
 		if (!is_gift(r)) {
 			cart_add_stepper(r, &l);
-			html(r, "<b class=sum>%s</b>", menu_price(l.unit_price * l.qty).text);
+			html(r, "<b class=sum>%s</b>", html_fen(l.unit_price * l.qty).text);
 		}
 		html(r, "</div>");
 	}

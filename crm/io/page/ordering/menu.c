@@ -371,13 +371,3 @@ void menu_add_cover(struct page_request *r, const char *sku)
 	else
 		add_placeholder(r, "cover");
 }
-
-struct html_number menu_price(int64_t fen)
-{
-	struct html_number n = html_fen(fen);
-	char *point = strchr(n.text, '.');
-
-	if (point != NULL && fen % 10 == 0)
-		point[fen % 100 == 0 ? 0 : 2] = '\0';
-	return n;
-}

@@ -72,7 +72,4 @@ const char *menu_description(const struct page_request *r, const char *sku);
 void menu_add_photo(struct page_request *r, const char *sku); /* or a placeholder */
 void menu_add_cover(struct page_request *r, const char *sku);
 
-/* A shelf price without needless zeros: "¥24" or "¥6.5". */
-struct html_number menu_price(int64_t fen);
-
 #endif

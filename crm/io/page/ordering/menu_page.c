@@ -150,7 +150,7 @@ static void add_article(struct page_request *r, const struct menu_article *a, in
 			" <span class=tag>%s times</span>"),
 		     number_of(times).text);
 	html(r, "</b><small>%s</small><span class=row><b class=price>", summary);
-	html_figure(r, menu_price(a->price).text);
+	html_figure(r, html_fen(a->price).text);
 	html(r, "</b>");
 	if (is_out)
 		html(r, "<small>%s</small>", tr(r, "已售罄", "Sold out"));
@@ -172,7 +172,7 @@ static void add_gift(struct page_request *r, const struct menu_article *a)
 	html(r, "<span class=grow><b>%s", a->name);
 	add_notice_tag(r, a->row);
 	html(r, "</b><small>%s %s</small><span class=row><b class=price>%s<i>%s</i></b>",
-	     tr(r, "价值", "Worth"), menu_price(a->price).text, number_of(a->row->points).text,
+	     tr(r, "价值", "Worth"), html_fen(a->price).text, number_of(a->row->points).text,
 	     tr(r, "分", " pts"));
 	if (a->left == 0) {
 		html(r, "<small>%s</small>", tr(r, "已售罄", "Sold out"));
@@ -324,7 +324,7 @@ static void add_cart_bar(struct page_request *r)
 	html(r, "<a class=cart href=/checkout>");
 	html_icon(r, ICON_BAG);
 	html(r, "<span class=grow><b>");
-	html_figure(r, menu_price(r->cart->amount).text);
+	html_figure(r, html_fen(r->cart->amount).text);
 	html(r,
 	     tr(r, "</b><small>%s 件 · 优惠在结算时扣除</small>",
 		"</b><small>%s in your bag</small>"),
@@ -423,7 +423,7 @@ static void add_option(struct page_request *r, const struct menu_article *o, siz
 	if (o->left == 0)
 		html(r, " %s", tr(r, "售罄", "sold out"));
 	else if (o->price > 0)
-		html(r, " +%s", menu_price(o->price).text);
+		html(r, " +%s", html_fen(o->price).text);
 	html(r, "</span></label>");
 }
 
@@ -471,7 +471,7 @@ static void add_article_bar(struct page_request *r, const struct menu_article *a
 	r->frame.has_button_bar = true;
 	html(r, "<div class=bar><b class=total data-price=%s aria-live=polite>",
 	     number_of(a->price).text);
-	html_figure(r, menu_price(a->price).text);
+	html_figure(r, html_fen(a->price).text);
 	if (has_surcharge)
 		html(r, "<i>%s</i><small>%s</small>", tr(r, "起", ""),
 		     tr(r, "加价见所选规格", "plus your options"));

@@ -325,7 +325,7 @@ static size_t add_line(struct page_request *r, const json_t *order, size_t first
 		amount += page_int(line, "amount");
 	}
 	html(r, "</small></span><b class=sum>%s</b></div>",
-	     has(order, "is_gift") ? "" : menu_price(amount).text);
+	     has(order, "is_gift") ? "" : html_fen(amount).text);
 	return i;
 }
 

@@ -235,7 +235,7 @@ static void add_form(struct page_request *r, int first)
 	     tr(r, "开始制作前可取消，全额退回。限时段优惠不适用于预约单。",
 		"You can cancel until the store starts. Offers for certain hours do not apply."));
 	if (json_object_get(r->kept, "gift") == NULL)
-		html_figure(r, menu_price(r->cart->amount).text);
+		html_figure(r, html_fen(r->cart->amount).text);
 	html(r, "<small>%s · %s</small></b><button class=button>%s</button></div></form>",
 	     day_text(r, day).text, r->menu->name, tr(r, "去结算", "Continue"));
 	r->frame.has_button_bar = true;
@@ -268,7 +268,7 @@ void pickup_show_times(struct page_request *r)
 
 		html(r, "<div class=row>");
 		cart_add_line(r, l, true);
-		html(r, "<b class=sum>%s</b></div>", menu_price(l->unit_price * l->qty).text);
+		html(r, "<b class=sum>%s</b></div>", html_fen(l->unit_price * l->qty).text);
 	}
 	if (r->menu->is_open && r->cart->lead_hours == 0) {
 		html(r, "<a class=\"row more\" href=\"");
