@@ -21,6 +21,15 @@ export const HELP = {
       Click a row to see its receipt. To refund it, click “Refund onto the card”.
       Click “Export XLSX” to save the list.`,
   },
+  '/ordering': {
+    guide: 'owner/ordering',
+    zh: `先补齐门店缺少的内容，再打开它的开关。
+      点“点单海报”，打印给顾客扫的二维码。
+      营业期间，门店须保持收银台页面打开，并开启声音。`,
+    en: `Supply what a store lacks, and then turn on its switch.
+      Click “Posters” to print the code that customers scan.
+      During its hours, the store must keep its counter open, with the sound on.`,
+  },
   '/appointments': {
     guide: 'cashier/appointments',
     zh: `先选门店，点“修改时间”填写员工和营业时间，再点“添加项目”。
