@@ -169,7 +169,8 @@ def page(s, m):
     tier = re.search("href=/benefits>(?:<svg.*?</svg>)?(.*?)</a>", first.html)[1]
 
     def figure(label, text):
-        return int(re.sub(r"\D", "", re.search(label + r" ¥?([\d,.]+)", text)[1]))
+        sign, whole, fen = re.search(label + r" (¥?)([\d,]+)(?:\.(\d\d))?", text).groups()
+        return int(whole.replace(",", "")) * (100 if sign else 1) + int(fen or 0)
 
     return {
         "status": "blocked" if "Your card is blocked" in first.text else "active",
