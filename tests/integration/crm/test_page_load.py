@@ -14,7 +14,6 @@ import pathlib
 import re
 import subprocess
 import time
-import urllib.parse
 import uuid
 
 import pytest
@@ -22,6 +21,7 @@ import pytest
 import made_up_books
 import wire
 from member_page import RULES, PageCase
+from page_connection import Connection
 from programs import pick_psql
 from tier_rules import publish
 
@@ -31,36 +31,6 @@ SECONDS = int(os.environ.get("TRIB_PAGE_SECONDS", 60 if IS_MEASURED else 2))
 RATE, SALES_RATE, CONNECTIONS, CARDS = 200, 100, 1000, 50
 OTHER_PATHS = ("/history", "/me", "/coupons", "/benefits", "/tickets")  # one visitor in twenty also opens one of these
 SODIUM = ctypes.CDLL(ctypes.util.find_library("sodium"))
-REQUEST_TIMEOUT_S = 10  # after which the server closes a connection that has sent nothing
-
-
-class Connection:
-    """A browser's connection, which carries one request at a time."""
-
-    def __init__(self, url):
-        self.at, self.lock = urllib.parse.urlsplit(url), asyncio.Lock()
-
-    async def open(self):
-        self.idle_since = time.monotonic()
-        self.reader, self.writer = await asyncio.open_connection(self.at.hostname, self.at.port)
-        return self
-
-    async def get(self, path, headers):
-        """Returns status and body. Connects again, as a browser does, if the server's timeout has closed the
-        connection; that happens on a slow machine. A connection that is closed earlier is an error."""
-        sent = time.monotonic()
-        try:
-            self.writer.write(f"GET {path} HTTP/1.1\r\nHost: page\r\n{headers}\r\n\r\n".encode())
-            head = (await self.reader.readuntil(b"\r\n\r\n")).decode()
-        except (asyncio.IncompleteReadError, ConnectionError):
-            if time.monotonic() - self.idle_since < REQUEST_TIMEOUT_S - 1:  # the server reads its clock once a turn
-                raise
-            self.writer.close()
-            await self.open()
-            return await self.get(path, headers)
-        self.idle_since = sent
-        length = int(re.search(r"(?i)content-length: (\d+)", head)[1])
-        return int(head.split()[1]), await self.reader.readexactly(length)
 
 
 class Cookies:

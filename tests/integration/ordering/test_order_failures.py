@@ -8,8 +8,8 @@ import time
 
 import pytest
 
-import test_minutes_copy
 from harness import seeds, wait_until
+from lost_machine import LostMachine
 from order_case import RULES, SHELF, Checkout, Order, OrderCase
 
 CAKE = 18810
@@ -171,7 +171,7 @@ class Restores(CakeCase):
 @pytest.mark.extended
 class LostWithTheDatabase(CakeCase):
     def test_case_13_the_minute_s_copy_brings_back_notes_and_unused_payments(self):
-        machine, online = test_minutes_copy.CopyCase(), self.chain.store("ONLINE")
+        machine, online = LostMachine(), self.chain.store("ONLINE")
         self.addCleanup(machine.doCleanups)
         machine.use(self.chain)
         machine.back_up()

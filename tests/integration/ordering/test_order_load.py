@@ -15,7 +15,7 @@ import pytest
 from harness import wait_until
 from order_case import Checkout, OrderCase, OrderChain
 from ordering_case import CATALOG
-from test_page_load import Connection
+from page_connection import Connection
 
 STORES, IS_MEASURED = int(os.environ.get("TRIB_ORDER_STORES", "2")), "TRIB_ORDER_STORES" in os.environ
 SECONDS, MEMBERS = (60, 30) if IS_MEASURED else (2, 2)
