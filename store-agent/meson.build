@@ -120,6 +120,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/order_names.c',
     'io/api/order_reader.c',
     'io/api/order_runner.c',
+    'io/api/order_slip.c',
     'io/api/payment_sender.c',
     'io/api/printers.c',
     'io/api/queue_sender.c',

@@ -4,11 +4,14 @@
 
 #define DLE 0x10
 #define ESC 0x1b
+#define FS 0x1c
 #define GS 0x1d
 #define BAND_HEADER_BYTES 8
 
 static const uint8_t reset_and_centre[] = { ESC, '@', ESC, 'a', 1 };
 static const uint8_t pulse[] = { ESC, 'p', 0, 50, 250 }; /* pin 2, for 100 ms */
+static const uint8_t chinese_and_large[] = { FS, '&', GS, '!', 0x22 };
+static const uint8_t left_and_tall[] = { ESC, 'a', 0, GS, '!', 0x01 };
 static const uint8_t feed_and_cut[] = { ESC, 'd', 3, GS, 'V', 'B', 0 };
 
 static uint8_t *put(uint8_t *to, const uint8_t *bytes, size_t len)
@@ -39,9 +42,24 @@ static uint8_t *put_band(uint8_t *to, const uint8_t *image, size_t row_bytes, si
 	return to;
 }
 
+/* PT1. No byte of a Chinese character is below 0x40. */
+static uint8_t *put_text(uint8_t *to, const uint8_t *text, size_t len)
+{
+	const uint8_t *heading_end = memchr(text, '\n', len);
+
+	to = put(to, chinese_and_large, sizeof(chinese_and_large));
+	for (const uint8_t *c = text; c < text + len; c++) {
+		*to++ = *c >= ' ' || *c == '\n' ? *c : ' ';
+		if (c == heading_end)
+			to = put(to, left_and_tall, sizeof(left_and_tall));
+	}
+	return to;
+}
+
 size_t escpos_bytes(const struct escpos_receipt *r)
 {
 	return sizeof(reset_and_centre) + sizeof(pulse) + sizeof(feed_and_cut) +
+	       sizeof(chinese_and_large) + sizeof(left_and_tall) + r->text_bytes +
 	       (r->rows / ESCPOS_BAND_ROWS + 1) * BAND_HEADER_BYTES + r->rows * r->row_bytes;
 }
 
@@ -57,7 +75,9 @@ size_t escpos_write(const struct escpos_receipt *r, uint8_t *ret)
 		to = put_band(to, r->image + row * r->row_bytes, r->row_bytes,
 			      left < ESCPOS_BAND_ROWS ? left : ESCPOS_BAND_ROWS);
 	}
-	if (r->rows > 0)
+	if (r->text_bytes > 0)
+		to = put_text(to, r->text, r->text_bytes);
+	if (r->rows > 0 || r->text_bytes > 0)
 		to = put(to, feed_and_cut, sizeof(feed_and_cut));
 	return (size_t)(to - ret);
 }

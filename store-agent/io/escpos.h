@@ -1,8 +1,8 @@
-/* Writes a receipt in ESC/POS, the language of receipt printers: a drawer pulse, an image, and a cut.
+/* Writes a receipt in ESC/POS, the language of receipt printers: a drawer pulse, an image or a text, and a cut.
  *
  * Invariants
  *   PT1  An image is never a command. Each band's header says how many bytes follow it, and the image loses
- *        the byte pairs that a printer obeys even within an image.
+ *        the byte pairs that a printer obeys even within an image. A text loses its control characters.
  */
 #ifndef TRIB_STORE_ESCPOS_H
 #define TRIB_STORE_ESCPOS_H
@@ -21,7 +21,9 @@
 struct escpos_receipt {
 	const uint8_t *
 		image; /* rows from the top; a byte's highest bit is its left dot, and 1 is black */
-	size_t row_bytes, rows; /* no rows: nothing is printed or cut */
+	size_t row_bytes, rows; /* without rows and text, nothing is printed or cut */
+	const uint8_t *text; /* lines in GBK, of which the first is a large heading */
+	size_t text_bytes;
 	bool opens_drawer;
 };
 

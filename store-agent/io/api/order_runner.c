@@ -545,6 +545,7 @@ static bool has_room(const struct store *s)
 static double work(struct store *s)
 {
 	struct pass p = { .store = s, .at = order_runner_context(s) };
+	bool has_slips = false;
 	struct online_order o;
 
 	journal_each_online_order(s->journal, ORDERS_OPEN, note_work, &p);
@@ -557,6 +558,14 @@ static double work(struct store *s)
 			sell(s, &o);
 		else if (what == ORDER_WORK_SAVE)
 			save(s, &o, NULL);
+		if (what == ORDER_WORK_SAVE && o.state == ORDER_PREPARING) {
+			s->is_turn_broken |= order_slip_put(s, &o) < 0;
+			has_slips = true;
+		}
+	}
+	if (has_slips) {
+		turn_end(s); /* OD5 */
+		printers_send_slips(s);
 	}
 	if (p.has_unpaid || p.n > 0)
 		return SOON_S;

@@ -117,4 +117,10 @@ void order_reader_cancel(struct command_reader *r, const struct online_order *o,
 /* The lines of an online order's entry, as the board shows them; a new reference. */
 json_t *order_reader_lines(const Trib__V1__Entry *e);
 
+/* ---- order_slip.c ---- */
+
+/* Let the bar's slip of the order wait for the host's printer, if there is one. The caller commits, and then calls
+ * printers_send_slips(). ERR_FULL. */
+int MUST_CHECK order_slip_put(struct store *s, const struct online_order *o);
+
 #endif

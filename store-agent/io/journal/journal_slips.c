@@ -60,9 +60,13 @@ bool journal_read_slip(struct journal *j, const char *name, journal_slip_fn *fou
 	slip = slip_read(st);
 	slip.data = text_at(st, 5);
 	slip.paper.row_bytes = (size_t)sqlite3_column_int(st, 6);
-	slip.paper.image = sqlite3_column_blob(st, 7);
-	if (slip.paper.row_bytes > 0)
+	if (slip.paper.row_bytes > 0) {
+		slip.paper.image = sqlite3_column_blob(st, 7);
 		slip.paper.rows = (size_t)sqlite3_column_bytes(st, 7) / slip.paper.row_bytes;
+	} else { /* the column has a text instead */
+		slip.paper.text = sqlite3_column_blob(st, 7);
+		slip.paper.text_bytes = (size_t)sqlite3_column_bytes(st, 7);
+	}
 	if (found != NULL)
 		found(ctx, &slip);
 	journal_reset(st);
@@ -116,8 +120,10 @@ int journal_put_slip(struct journal *j, const struct journal_slip *slip)
 	journal_bind_text(st, 5, slip->title);
 	journal_bind_text(st, 6, slip->data);
 	journal_bind_int(st, 7, (int64_t)paper->row_bytes);
-	journal_bind_blob(st, 8, paper->rows > 0 ? paper->image : NULL,
-			  paper->rows * paper->row_bytes);
+	if (paper->rows > 0)
+		journal_bind_blob(st, 8, paper->image, paper->rows * paper->row_bytes);
+	else
+		journal_bind_blob(st, 8, paper->text, paper->text_bytes);
 	return journal_write(j, st);
 }
 

@@ -30,7 +30,7 @@ struct journal_slip {
 	bool is_for_bar;
 	const char *title; /* for the list of waiting slips */
 	const char *data; /* the page's JSON, from which it can draw the slip again; or NULL */
-	struct escpos_receipt paper; /* no rows: the slip does not wait */
+	struct escpos_receipt paper; /* without rows and text, the slip does not wait */
 };
 
 typedef void journal_slip_fn(void *ctx, const struct journal_slip *slip);

@@ -294,7 +294,7 @@ static void put_slip(void *ctx, const struct journal_slip *slip)
 {
 	struct json_writer *w = ctx;
 
-	writer_key_bool(w, "waiting", slip->paper.rows > 0);
+	writer_key_bool(w, "waiting", slip->paper.rows > 0 || slip->paper.text_bytes > 0);
 	if (slip->data != NULL) {
 		writer_key(w, "data");
 		writer_raw(w, slip->data);
