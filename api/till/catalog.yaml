@@ -117,6 +117,7 @@ components:
           type: array
           items: {type: string}
           description: It is an option. It is for the articles of these categories, unless they have `options`.
+        online: {const: true, description: Customers can order it on the member's page.}
         option_group:
           type: string
           description: >-

@@ -213,6 +213,14 @@ components:
         refunds:
           $ref: '#/components/schemas/DaySum'
           description: Of sales and top-ups, cancels included, less reversals.
+        online_orders:
+          type: object
+          description: Their part of `sales` and `refunds`, if they have one. Their sales are in no shift.
+          required: [count, amount, refunded]
+          properties:
+            count: {type: integer, format: int64}
+            amount: {type: integer, format: int64}
+            refunded: {type: integer, format: int64}
         received: {type: integer, format: int64, description: The `net` of all tenders except stored value.}
         tenders:
           type: array

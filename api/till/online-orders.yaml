@@ -397,7 +397,7 @@ components:
     online_order:
       summary: A guest's order
       value:
-        number: W7K2M9QX4T8B3N6D
+        number: OD5F3A9C0E7B2D4186A0C3E9F1
         state: preparing
         txn: '0107-1-384'
         payable: 2400
@@ -419,7 +419,7 @@ components:
         verb: sale
         reversed: true
         txn: '0107-1-385'
-        order_no: W7K2M9QX4T8B3N6D
+        order_no: OD5F3A9C0E7B2D4186A0C3E9F1
         amount: 2400
         at: '2026-11-22T18:30:05.120+08:00'
         business_day: '2026-11-22'
@@ -430,7 +430,7 @@ components:
       summary: Paid by a wallet
       value:
         txn: '0107-1-384'
-        order_no: W7K2M9QX4T8B3N6D
+        order_no: OD5F3A9C0E7B2D4186A0C3E9F1
         list_amount: 2400
         discounts: []
         payable: 2400

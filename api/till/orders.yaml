@@ -409,7 +409,9 @@ components:
         points_earned: {$ref: '#/components/schemas/Points'}
         rules_version: {type: integer, format: int64, description: 'The rule set that priced it; 0: none yet.'}
         approvable: {type: boolean, description: Whether the sale would succeed.}
-        pickup_no: {type: string, description: 'Three digits by which the customer is called: the end of `txn`.'}
+        pickup_no:
+          type: string
+          description: 'Three digits by which the customer is called: the end of `txn`. An online order has W021.'
         paid_from: {$ref: '#/components/schemas/Tri', description: What was taken from the card.}
         remaining:
           $ref: '#/components/schemas/Minor'
@@ -706,6 +708,7 @@ components:
         at: {$ref: '#/components/schemas/Time'}
         business_day: {$ref: '#/components/schemas/Day'}
         lane: {type: integer}
+        pickup_no: {type: string, description: 'Only of an online order, such as W021.'}
         operator: {type: string}
         approved_by: {$ref: '#/components/schemas/StaffNo'}
         walk_in: {const: true}

@@ -563,6 +563,7 @@ components:
         at: {$ref: '#/components/schemas/Time'}
         business_day: {$ref: '#/components/schemas/Day'}
         lane: {type: integer}
+        pickup_no: {type: string, description: 'Only of an online order, such as W021.'}
         operator: {type: string}
         approved_by: {$ref: '#/components/schemas/StaffNo'}
         walk_in: {const: true}

@@ -197,6 +197,11 @@ components:
                   Of an article that was never counted: its level when its present `first_count` reached the store.
                   That number includes these movements already. Absent: 0. Null: only an earlier host knew it, so
                   `first_count` is of no use, and the article must be counted.
+              awaiting_pickup:
+                type: integer
+                description: >-
+                  In thousandths: what online orders have bought, but not collected. The level lacks it already, so a
+                  count must leave it out.
               needs_count:
                 const: true
                 description: >-

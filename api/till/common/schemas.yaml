@@ -564,7 +564,9 @@ components:
           description: >-
             Only the promotions that were left out with `budget_used_up`, and the counted coupons that the member keeps,
             if there are any.
-        pickup_no: {type: string, description: 'Three digits by which the customer is called: the end of `txn`.'}
+        pickup_no:
+          type: string
+          description: 'Three digits by which the customer is called: the end of `txn`. An online order has W021.'
         paid_from: {$ref: '#/components/schemas/Tri', description: What was taken from the card.}
         remaining:
           $ref: '#/components/schemas/Minor'

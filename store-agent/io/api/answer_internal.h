@@ -164,4 +164,7 @@ void answer_put_check_in(struct store *s, const Trib__V1__SaleLine *l, struct js
 /* Say why a check-in is refused. x is NULL if no plan of the member has the article. */
 void answer_explain_check_in(const struct included_article *x, json_t *error);
 
+/* Append `pickup_no`, such as "W021". False: the entry has sold no online order. */
+bool answer_put_online_pickup_no(const Trib__V1__Entry *e, struct json_writer *w);
+
 #endif

@@ -249,6 +249,17 @@ static void put_rule_names(struct store *s, const Trib__V1__Entry *e, struct jso
 	json_decref(names);
 }
 
+bool answer_put_online_pickup_no(const Trib__V1__Entry *e, struct json_writer *w)
+{
+	char no[16];
+
+	if (e->pickup == NULL)
+		return false;
+	snprintf(no, sizeof(no), "W%03u", (unsigned)e->pickup->no);
+	writer_key_string(w, "pickup_no", no);
+	return true;
+}
+
 void answer_of_sale(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
 	const Trib__V1__Sale *b = x->entry->sale;
@@ -259,7 +270,8 @@ void answer_of_sale(struct store *s, const struct agent_append *x, struct json_w
 	writer_raw(w, "{");
 	answer_put_txn(s, x, w);
 	snprintf(pickup_no, sizeof(pickup_no), "%03u", (unsigned)(x->entry->seq % 1000));
-	writer_key_string(w, "pickup_no", pickup_no);
+	if (!answer_put_online_pickup_no(x->entry, w))
+		writer_key_string(w, "pickup_no", pickup_no);
 	answer_put_priced(s, b, (int64_t)x->entry->rules_version, w);
 	writer_key_bool(w, "approvable", true);
 	answer_put_moved(w, "paid_from", -principal, -bonus, b->points_used);

@@ -29,6 +29,9 @@ struct day_totals {
 	int64_t counts[N_PAYMENT_KINDS];
 	struct tender_sums tenders;
 	int64_t by_balance[N_PAYMENT_KINDS]; /* for packages; it was counted when it was topped up */
+	struct {
+		int64_t count, amount, refunded;
+	} online; /* the part of these sums that online orders have */
 	size_t n_staff;
 	struct staff_sums staff[STAFF_LISTED_MAX]; /* in the order in which they appeared */
 };
@@ -67,6 +70,20 @@ static void credit_top_up(void *totals, const struct staff_share *share)
 	credit(totals, share->staff, 0, share->amount);
 }
 
+/* e is the sale of an online order, a refund of one, or the reversal of such a refund. */
+static void add_online(struct day_totals *t, const Trib__V1__Entry *e)
+{
+	int64_t amount = entry_order_amount(e);
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE) {
+		t->online.count++;
+		t->online.amount += amount;
+	} else {
+		t->online.refunded += e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -amount :
+										       amount;
+	}
+}
+
 /* A refund names no employee, so we read its receipt. As in book.staff_day, another store's receipt counts for that
  * store's staff. */
 static void credit_entry(struct day_totals *t, const Trib__V1__Entry *e)
@@ -79,6 +96,8 @@ static void credit_entry(struct day_totals *t, const Trib__V1__Entry *e)
 		of = journal_own_entry(t->journal, refund->of_incarnation, refund->of_seq);
 	else if (back != NULL && back->of_incarnation != 0)
 		of = journal_own_entry(t->journal, back->of_incarnation, back->of_seq);
+	if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_SALE && of->pickup != NULL)
+		add_online(t, e);
 	if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		staff_credit_visit(e, of, credit_sale, t);
 	else if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
@@ -118,6 +137,18 @@ static void put_sums(const struct day_totals *t, struct json_writer *w)
 	for (size_t tender = TENDER_CASH; tender <= TENDER_OTHER; tender++)
 		received += tender_sums_net(&t->tenders, tender);
 	writer_key_int(w, "received", received);
+}
+
+static void put_online(const struct day_totals *t, struct json_writer *w)
+{
+	if (t->online.count == 0 && t->online.refunded == 0)
+		return;
+	writer_key(w, "online_orders");
+	writer_raw(w, "{");
+	writer_key_int(w, "count", t->online.count);
+	writer_key_int(w, "amount", t->online.amount);
+	writer_key_int(w, "refunded", t->online.refunded);
+	writer_raw(w, "}");
 }
 
 static void put_staff(const struct day_totals *t, struct json_writer *w)
@@ -195,6 +226,7 @@ int day_totals_answer(struct store *s, const struct day_totals *t, struct day_su
 	writer_key_string(w, "state", is_closed(s, t->day) ? "closed" : "open");
 	writer_key_bool(w, "complete", t->is_complete);
 	put_sums(t, w);
+	put_online(t, w);
 	answer_put_tender_sums(&t->tenders, w);
 	put_staff(t, w);
 	r = put_seal_totals(sum, w);

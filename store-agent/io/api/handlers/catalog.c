@@ -180,6 +180,8 @@ static void put_article(const struct till_context *t, const struct article *a,
 		writer_key_string(w, "unit", a->unit);
 	if (a->unit_grams != 0)
 		writer_key_bool(w, "weighed", true);
+	if (a->is_online)
+		writer_key_bool(w, "online", true);
 	if (a->option_for != NULL)
 		put_list("option_for", a->option_for, ";", w);
 	if (a->option_group != NULL)

@@ -163,6 +163,7 @@ static void put_summary(struct store *s, const char *txn, const Trib__V1__Entry 
 		writer_key_string(w, "operator", e->operator_);
 	if (e->approved_by != NULL)
 		writer_key_string(w, "approved_by", e->approved_by);
+	(void)answer_put_online_pickup_no(e, w);
 	put_customer(s, e, w);
 	put_subject(e, w);
 	writer_key_int(w, "amount", entry_order_amount(e));

@@ -2,12 +2,15 @@
  * store's own prices; routes.c calls it. */
 #include <string.h>
 
+#include "common/core/ledger/sold.h"
 #include "common/core/ledger/stock.h"
 #include "common/core/till/catalog.h"
+#include "common/io/json_text.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/journal/journal_ordering.h"
 #include "store-agent/io/journal/journal_queue.h"
 #include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
@@ -37,6 +40,32 @@ static void put_level(const struct journal_level *level, struct json_writer *w)
 		writer_key_bool(w, "needs_count", true);
 }
 
+struct awaiting {
+	struct journal *journal;
+	json_t *by_sku; /* the pieces of the open online orders */
+};
+
+static void add_awaiting(void *ctx, struct online_order *o)
+{
+	struct awaiting *x = ctx;
+	json_t *data = online_order_is_open(o) ? journal_online_order_data(x->journal, o->number) :
+						 NULL;
+	const json_t *line;
+	size_t i;
+
+	json_array_foreach(json_object_get(data, "lines"), i, line)
+	{
+		const char *sku = json_text(line, "sku");
+
+		(void)json_object_set_new(
+			x->by_sku, sku,
+			json_integer(json_integer_value(json_object_get(x->by_sku, sku)) +
+				     json_integer_value(json_object_get(line, "qty")) -
+				     json_integer_value(json_object_get(line, "refunded"))));
+	}
+	json_decref(data);
+}
+
 static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 		       struct json_writer *w)
 {
@@ -44,8 +73,10 @@ static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 	bool may_be_off_sale = journal_off_sale_rev(s->journal) != 0;
 	json_t *queued = journal_queued_goods(s->journal);
 	const struct article *a;
+	struct awaiting awaiting = { s->journal, xcheck(json_object()) };
 	size_t position = 0;
 
+	journal_each_online_order(s->journal, ORDERS_OPEN, add_awaiting, &awaiting);
 	writer_raw(w, "{");
 	writer_key_bool(w, "complete", sums->has_own && sums->has_history);
 	writer_key(w, "items");
@@ -60,9 +91,13 @@ static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 		writer_key_string(w, "sku", a->sku);
 		if (a->is_stocked) {
 			struct journal_level level = journal_stock_level(s->journal, sums, a->sku);
+			json_int_t pieces =
+				json_integer_value(json_object_get(awaiting.by_sku, a->sku));
 
 			level.qty_milli -= json_integer_value(json_object_get(queued, a->sku));
 			put_level(&level, w);
+			if (pieces > 0)
+				writer_key_int(w, "awaiting_pickup", pieces * SOLD_PIECE);
 		}
 		if (is_off_sale)
 			writer_key_bool(w, "off_sale", true);
@@ -70,6 +105,7 @@ static void put_levels(struct store *s, const struct journal_stock_sums *sums,
 	}
 	writer_raw(w, "]}");
 	json_decref(queued);
+	json_decref(awaiting.by_sku);
 }
 
 /* The step has a transaction of its own, so that no order fails with it. */
