@@ -166,6 +166,24 @@ LANGUAGE sql STABLE AS $$
 	OFFSET 0
 $$;
 
+-- Returns whether an order's name is the number of an online order, as online_order_is_number() does. No till knows
+-- such an order, so comparisons with the tills leave it out.
+CREATE OR REPLACE FUNCTION trib.is_online_order(name text) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN name ~ '^OD[0-9A-F]{24}$';
+
+-- Returns the stored value that a day's online orders have taken, less what their cancels have given back.
+CREATE OR REPLACE FUNCTION trib.online_stored_value(node integer, day date) RETURNS bigint LANGUAGE sql STABLE
+	RETURN (
+		SELECT coalesce(sum(CASE WHEN e.is_cancel THEN -e.amount ELSE e.amount END - other.fen), 0)::bigint
+		FROM trib.order_entries(node, day) e,
+			LATERAL (
+				SELECT coalesce(sum(t.amount), 0) AS fen
+				FROM trib.tenders_of(e.bytes, e.kind) t
+				WHERE t.tender <> 'stored_value'
+			) other
+		WHERE trib.is_online_order(e.name) AND e.kind = ANY (trib.kind_nos('sale', 'refund'))
+	);
+
 -- Returns the sum of the counts in a day's totals. It grows when more orders of the day are booked.
 CREATE OR REPLACE FUNCTION trib.day_count(node integer, day date) RETURNS numeric LANGUAGE sql STABLE
 	RETURN (
@@ -184,6 +202,7 @@ LANGUAGE sql STABLE AS $$
 	FULL JOIN (
 		SELECT verb, name, sum(amount + trib.by_balance(bytes, kind)) AS amount
 		FROM trib.order_entries(node, day)
+		WHERE NOT trib.is_online_order(name)
 		GROUP BY verb, name
 		HAVING NOT bool_or(is_cancel)
 	) b USING (verb, name)
@@ -260,7 +279,7 @@ LANGUAGE sql STABLE AS $$
 	)
 	SELECT s.store, d.day,
 		CASE WHEN x.no IS NOT NULL THEN 'explained' ELSE r.state END,
-		s.code, t.books,
+		s.code, t.books - o.fen,
 		-- A larger figure would make a difference overflow.
 		CASE WHEN z.pos_stored_value BETWEEN -1e15 AND 1e15 THEN z.pos_stored_value END,
 		CASE
@@ -374,6 +393,19 @@ LANGUAGE sql STABLE AS $$
 		ORDER BY z.incarnation DESC
 		LIMIT 1
 	) z ON true
+	-- o: the stored value of online orders, which the tills' figure lacks. It needs the day's entries, so it is
+	-- computed only if the figures do not match without it. A day that differs anyway does not read the archive.
+	CROSS JOIN LATERAL (
+		SELECT CASE
+			WHEN z.pos_stored_value IS NULL OR (z.pos_stored_value = t.books AND NOT z.is_mismatch) THEN 0
+			WHEN z.is_mismatch AND EXISTS (
+				SELECT FROM trib.journal j
+				WHERE j.store = s.store AND j.business_day = d.day AND j.archive_hash IS NOT NULL
+			) THEN 0
+			ELSE trib.online_stored_value(s.store, d.day)
+		END AS fen
+		OFFSET 0
+	) o
 	-- l: the tills' list, with a hash of its differences.
 	LEFT JOIN LATERAL (
 		SELECT l.store, l.booked,
@@ -409,7 +441,7 @@ LANGUAGE sql STABLE AS $$
 			WHEN c.closed_by IS NULL THEN CASE WHEN d.day >= span.today THEN 'open' ELSE 'late' END
 			WHEN u.n > 0 OR c.lacks_host THEN 'incomplete'
 			WHEN z.is_mismatch
-				OR z.pos_stored_value <> t.books
+				OR z.pos_stored_value <> t.books - o.fen
 				OR l.differences IS NOT NULL
 				OR l.booked <> t.count
 				THEN 'differs'
@@ -621,7 +653,7 @@ BEGIN
 			END AS finding
 			OFFSET 0
 		) x
-	WHERE d.state <> 'matched' AND x.finding IS NOT NULL;
+	WHERE d.state <> 'matched' AND x.finding IS NOT NULL AND NOT trib.is_online_order(e.name);
 END
 $$;
 

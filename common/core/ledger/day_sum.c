@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/money.h"
+#include "common/core/pickup.h"
 
 /* The cells of "" take at most this in a seal, however many operators are added to them. */
 #define OTHERS_BYTES (16u * 1024)
@@ -211,21 +212,22 @@ static bool undoes_order(const struct day_sum *s, const Trib__V1__Entry *e)
 int day_sum_add(struct day_sum *s, const Trib__V1__Entry *e, int64_t *ret_stored_value)
 {
 	const char *why;
+	bool is_online = online_order_is_number(e->order_no);
 	int64_t stored_value;
 	int r = fold_entry(e, &s->fold, &why);
 
 	if (r < 0)
 		return ERR_INVALID;
 	add_seq(s, seq_of(e->incarnation, e->seq));
-	stored_value = stored_value_of(&s->fold);
+	stored_value = is_online ? 0 : stored_value_of(&s->fold);
 	r = add_totals(s, e);
 	if (r == 0)
 		r = money_add(s->stored_value, stored_value, &s->stored_value);
 	if (r < 0)
 		return r;
-	if (entry_order_verb(e) != 0)
+	if (!is_online && entry_order_verb(e) != 0)
 		s->orders++;
-	else if (e->has_cancels && undoes_order(s, e))
+	else if (!is_online && e->has_cancels && undoes_order(s, e))
 		s->orders--;
 	*ret_stored_value = stored_value;
 	return 0;

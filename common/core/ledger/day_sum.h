@@ -62,6 +62,7 @@ struct day_sum {
 	struct {
 		uint64_t first_seq, last_seq;
 	} gaps[DAY_SUM_MAX_GAPS];
+	/* To compare with the tills' figures. No till knows online orders, so these lack them. */
 	int64_t stored_value, orders;
 	size_t n_cells;
 	struct day_sum_cell cells[DAY_SUM_MAX_CELLS];

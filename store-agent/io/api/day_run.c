@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/day_sum.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/pickup.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
@@ -108,6 +109,8 @@ static void put_row(struct day_run *r, const Trib__V1__Entry *e, int64_t stored_
 
 	if (r->visit != NULL)
 		r->visit(r->visit_ctx, e);
+	if (online_order_is_number(e->order_no)) /* no till has it */
+		return;
 	keep_order(r, e);
 	if (verb[0] == '\0')
 		return;
