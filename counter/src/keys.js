@@ -3,7 +3,7 @@
 // A scanner is a keyboard, and its first key looks like anybody's. So keys reach the focused field as always, and when
 // they turn out to be a scan, the field gets its earlier text back. All times are those of the events, which a busy
 // page does not distort.
-import { onMounted, onUnmounted, updateRoute } from './shared.js'
+import { onMounted, onUnmounted, ref, updateRoute } from './shared.js'
 
 const SCAN_KEYS = 6
 const SCAN_GAP_MS = 35
@@ -57,9 +57,18 @@ export function useKeys(layer) {
 
 let audio
 
+/* True while the browser lets the page play sounds. */
+export const isSounding = ref(false)
+
+export function wakeSound() {
+  audio ??= Object.assign(new AudioContext(), { onstatechange: () => (isSounding.value = audio.state === 'running') })
+  isSounding.value = audio.state === 'running'
+  if (!isSounding.value) audio.resume()
+}
+
 /* Plays each `[hertz, seconds]` after the other. */
 function play(type, ...tones) {
-  audio ??= new AudioContext()
+  wakeSound()
   let at = audio.currentTime
   for (const [frequency, seconds] of tones) {
     const tone = new OscillatorNode(audio, { type, frequency })
@@ -75,6 +84,9 @@ export const beep = () => play('square', [330, 0.4])
 
 /* Three rising tones say that a customer's payment has arrived. */
 export const chime = () => play('triangle', [784, 0.13], [988, 0.13], [1319, 0.35])
+
+/* A doorbell's two tones, twice, say that an online order waits. */
+export const ring = () => play('triangle', [1319, 0.25], [1047, 0.45], [1319, 0.25], [1047, 0.6])
 
 /* A scan by the camera, which has no tone of its own. Returns false if the screen cannot take it yet. */
 export function takeCameraScan(text) {

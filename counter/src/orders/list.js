@@ -5,7 +5,7 @@ import { Refusal, warn } from '../parts/notice.js'
 import { health, may, session } from '../session.js'
 import { html, nextTick, onUnmounted, reactive, t, watch } from '../shared.js'
 import { open, opened } from './refund.js'
-import { amountInWords, customerName, kindName, paidBy, stateInWords } from './words.js'
+import { amountInWords, customerName, kindName, onlineName, paidBy, stateInWords } from './words.js'
 
 const PAGE = 50
 const PAGE_MAX = 200
@@ -98,7 +98,10 @@ function Row({ of }) {
     <td>${clock(of.at)}</td>
     <td class="wide hint">${of.txn}</td>
     <td><button type="button" class=${`kind ${of.verb}`} tabindex="-1">${kindName(of)}</button></td>
-    <td class="customer">${customerName(of)}</td>
+    <td class="customer">
+      ${customerName(of)}
+      ${onlineName(of) && html`<small>${onlineName(of)}</small>`}
+    </td>
     <td class="wide">${paidBy(of)}</td>
     <td class="amount">
       <b>${amountInWords(of)}</b>

@@ -67,7 +67,8 @@ export async function reprint() {
   try {
     const { operator, item_name, of } = receipt
     const answer = await answerOf(receipt)
-    const pickupNo = barSlip.value?.pickupNo ?? pickupNoOf(answer, receipt.lines ?? [], printing.pickup)
+    const pickupNo =
+      receipt.pickup_no ?? barSlip.value?.pickupNo ?? pickupNoOf(answer, receipt.lines ?? [], printing.pickup)
     printOrder(
       { ...answer, operator, ...creditOf(receipt), item_name, of_txn: of },
       { isReprint: true, member, pickupNo },

@@ -32,7 +32,7 @@ import {
   step,
   unsettled,
 } from './refund.js'
-import { amountInWords, customerName, kindName, kindOf, subjectName, tenderWord } from './words.js'
+import { amountInWords, customerName, kindName, kindOf, onlineName, subjectName, tenderWord } from './words.js'
 
 export const close = () => open(null).catch(warn)
 
@@ -104,6 +104,7 @@ function Head({ receipt }) {
   const facts = [
     at && (day === health.value.business_day ? clock(at) : `${at.slice(0, 10)} ${clock(at)}`),
     customerName(receipt),
+    onlineName(receipt),
     operator && t(`收银 ${staffName(operator)}`, `Cashier ${staffName(operator)}`),
     approver && t(`授权 ${staffName(approver)}`, `Approved by ${staffName(approver)}`),
   ]

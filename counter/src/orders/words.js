@@ -3,6 +3,8 @@ import { articleName, articleOfSku, catalog } from '../catalog.js'
 import { isStorePayment, tenderName } from '../payments/wallets.js'
 import { count, money, said, t, word } from '../shared.js'
 
+const ONLINE_ORDER_LANE = 10000
+
 /* A code of the kind `order` in api/words.json. */
 export function kindOf(order) {
   if (order.verb === 'sale' && order.package) return 'use'
@@ -22,6 +24,10 @@ export function amountInWords(order) {
 
 export const customerName = ({ walk_in, name, card }) =>
   walk_in ? t('散客', 'Walk-in') : (name ?? card ?? t('会员', 'Member'))
+
+/* False unless the order is an online order's sale, or its cancel before the start. */
+export const onlineName = ({ lane, pickup_no: no = '' }) =>
+  lane === ONLINE_ORDER_LANE && `${t('线上点单', 'Online order')} ${no}`.trim()
 
 /* Uses of a package are stored value only in the books. */
 export const tenderWord = (order, tender) =>

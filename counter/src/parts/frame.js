@@ -1,6 +1,7 @@
 // What surrounds each screen: the menu, the top bar, and the banners about the connection.
 import iconUrl from '../../icon.svg'
 import { clock, isHostDown, isHosted } from '../api.js'
+import { SoundBanner } from '../board/bell.js'
 import { UnusedBanner } from '../payments/unused.js'
 import { SlipsBanner } from '../print/waiting.js'
 import { QueueBanner } from '../queued/list.js'
@@ -44,6 +45,7 @@ export const Menu = ({ screens, current }) => html`<nav aria-label=${t('主菜�
     screen => html`<a href=${'#' + screen.path} aria-current=${screen === current ? 'page' : null}>
       <${Icon} of=${screen.icon} />
       ${screen.title()}
+      ${screen.badge?.() > 0 && html`<span class="badge">${screen.badge()}</span>`}
     </a>`,
   )}
   <${ReceptionLink} />
@@ -108,6 +110,7 @@ export function Banners() {
   return html`<div class="banners" role="status">
     ${mode !== 'normal' && html`<${Banner} kind="limited" head=${t(...reason)} rest=${said(time.message)} />`}
     ${isOffline() && html`<${OfflineBanner} />`}
+    <${SoundBanner} />
     <${QueueBanner} />
     <${UnusedBanner} />
     <${SlipsBanner} />

@@ -3,6 +3,7 @@ import { html } from '../shared.js'
 
 const PATHS = {
   sell: 'M2 3.5h2.5l2 9h8.5l2-6.5H5M7.5 16h.1M14.5 16h.1',
+  board: 'M4 14h12l-1.5-2V8a4.5 4.5 0 0 0-9 0v4zM8.5 16.5h3',
   orders: 'M5 2.5h10v15l-2.5-1.5-2.5 1.5L7.5 16 5 17.5zM8 7h4M8 10.5h4',
   shift: 'M3 10h14v6.5H3zM6 10V4h6v6M8 6.5h2M8.5 13.2h3',
   members: 'M7 6.5a3 3 0 1 0 6 0 3 3 0 1 0-6 0M4 17a6 5 0 0 1 12 0',

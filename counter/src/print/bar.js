@@ -1,5 +1,5 @@
 // Gets the bar's slips to the bar, and has the host keep what they say, because no entry has the notes.
-// A slip is `{pickupNo, at, lines, note?, isReprint?, isCancel?}`.
+// A slip is `{pickupNo, at, lines, note?, isReprint?, isCancel?}`. That of an online order has `pickupAt` and `digits`.
 import { call, randomId } from '../api.js'
 import { catalog } from '../catalog.js'
 import { warn } from '../parts/notice.js'

@@ -19,14 +19,21 @@ function lineRows({ sku, qty, unit, option, note }) {
   return [[name, qtyInWords(qty, unit), 'large'], ...(note ? [[`＊ ${note}`, '', 'indented']] : [])]
 }
 
+const onlineRows = (pickupAt, digits) => [
+  [t('线上点单', 'Online order'), `${pickupAt.slice(5, 10)} ${clock(pickupAt)}`],
+  ...(digits ? [[t('核对码', 'Check code'), digits]] : []),
+  null,
+]
+
 export const barTitle = ({ isCancel }) => (isCancel ? t('撤单', 'Cancelled') : t('制作单', 'Bar slip'))
 
 /* A sheet without prices. */
-export const barRows = ({ pickupNo, at, lines, note, isReprint, isCancel }) => [
+export const barRows = ({ pickupNo, at, pickupAt, digits, lines, note, isReprint, isCancel }) => [
   { centred: `${t('制作单', 'Bar slip')}  ${at ? clock(at) : ''}` },
   ...(isCancel ? [{ centred: t('＊ 已撤单，请勿制作 ＊', 'CANCELLED: do not make'), style: 'large' }] : []),
   ...(isReprint ? [{ centred: t('＊ 补打 ＊', '* REPRINT *'), style: 'large' }] : []),
   ...pickupRows(pickupNo),
+  ...(pickupAt ? onlineRows(pickupAt, digits) : []),
   ...lines.flatMap(lineRows),
   ...(note ? [null, [note, '', 'large']] : []),
 ]

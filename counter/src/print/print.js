@@ -23,7 +23,7 @@ const NOT_SET = mistake(
 const NOT_DRAWN = mistake('小票未能打印，请刷新页面后补打。', 'Nothing was printed. Reload the page, and print again.')
 
 /* `by` is 'none', 'browser' or 'host', and `width` is in dots. `pickup` says which sales get a pick-up number and
- * a bar's slip: 'options', 'always' or 'never'. */
+ * a bar's slip: 'options', 'always' or 'never'. `online` says whether starting an online order prints its slip. */
 export const printing = reactive({
   by: 'none',
   width: 384,

@@ -1,6 +1,7 @@
 // The screens before the work begins: pairing the browser by a code, and signing in.
 import iconUrl from '../../icon.svg'
 import { isHostDown, lockout, mistake, refusal } from '../api.js'
+import { DueBanner, SoundBanner } from '../board/bell.js'
 import { useKeys } from '../keys.js'
 import { StaffChoices } from '../parts/approval.js'
 import { Button, Field, SCAN_REFUSED } from '../parts/controls.js'
@@ -136,6 +137,8 @@ const StaffSignIn = {
         `Lane ${lane}. Choose your name and enter your PIN. If your name is missing, ask a manager to set your PIN.`,
       )
       const contents = html`<div class="stack">
+        <${DueBanner} />
+        <${SoundBanner} />
         <${StaffChoices} form=${form} staff=${staff()} />
         <${PinPad} form=${form} label=${t('密码', 'PIN')} />
         <${Refusal} of=${form.error ?? (lockout.value?.code === 'staff_disabled' && lockout.value)} />

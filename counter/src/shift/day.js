@@ -71,8 +71,18 @@ function sumRows({ sales, top_ups: topUps, refunds, received }) {
   ]
 }
 
+/* The other sums include these, but no shift has their sales. */
+function onlineRows({ online_orders: online }) {
+  if (!online) return []
+  return [
+    [t(`其中线上点单 · ${count(online.count)} 笔`, `Of these, online orders · ${count(online.count)}`), online.amount],
+    [t('其中线上点单退款', 'Refunds of online orders'), -online.refunded],
+  ].filter(([, fen]) => fen !== 0)
+}
+
 const Sums = ({ totals }) => html`<dl class="day-sums">
   ${sumRows(totals).map(([name, fen, kind]) => html`<${Sum} name=${name} fen=${fen} kind=${kind} />`)}
+  ${onlineRows(totals).map(([name, fen]) => html`<${Sum} name=${name} fen=${fen} />`)}
 </dl>`
 
 function printDay(totals) {
@@ -85,7 +95,7 @@ function printDay(totals) {
     [totals.business_day, totals.state === 'closed' ? t('已日结', 'Closed') : t('尚未日结', 'Not closed yet')],
     !totals.complete && [t('以下数字可能不全', 'These figures may be too low')],
     null,
-    ...sumRows(totals).map(([name, fen]) => [name, money(fen)]),
+    ...[...sumRows(totals), ...onlineRows(totals)].map(([name, fen]) => [name, money(fen)]),
     null,
     ...inYuan(tenderRows(totals.tenders)),
     totals.staff.length > 0 && null,

@@ -1,20 +1,22 @@
 // Keeps the store's levels, finds articles for the Stock screen, and takes an article off sale or puts it on sale.
 import { call, randomId } from '../api.js'
-import { articleName, catalog, readCatalog, searchOf } from '../catalog.js'
+import { bell } from '../board/bell.js'
+import { articleName, articleOfSku, catalog, readCatalog, searchOf } from '../catalog.js'
 import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { askDayPrice, askLocalArticle, hasDayPrice, mayHaveDayPrice } from '../parts/store-prices.js'
 import { health, readSession } from '../session.js'
 import { computed, html, money, pieces, shallowRef, t } from '../shared.js'
 
-/* `{complete, bySku, needsCount}`, or null before the host's first answer. It is not reactive inside. */
+/* `{complete, bySku, awaiting, needsCount}`, or null before the host's first answer. It is not reactive inside. */
 export const levels = shallowRef(null)
 
 /* In thousandths. It is null or undefined while the level is unknown. */
 export const levelOf = sku => levels.value?.bySku.get(sku)?.level
 
 /* Changes whenever a level may have changed. */
-const hostState = () => `${health.value.seq.stored} ${health.value.rules_version} ${health.value.history}`
+const hostState = () =>
+  `${health.value.seq.stored} ${health.value.rules_version} ${health.value.history} ${bell.value?.open}`
 
 let stateRead = null
 let reads = 0
@@ -28,6 +30,7 @@ export async function readLevels() {
   levels.value = {
     complete,
     bySku: new Map(items.map(item => [item.sku, item])),
+    awaiting: items.filter(item => item.awaiting_pickup),
     needsCount: items.filter(item => item.needs_count).length,
   }
   return { complete, items }
@@ -43,6 +46,15 @@ const search = computed(() => {
 })
 
 export const articlesWith = (text, isOnlyStocked) => search.value(text).filter(one => one.stocked || !isOnlyStocked)
+
+/* The level lacks these pieces already, so a count that included them would put them on sale again. */
+export function AwaitingPickup() {
+  const all = (levels.value?.awaiting ?? [])
+    .map(({ sku, awaiting_pickup: qty }) => `${articleName(articleOfSku(sku))} × ${pieces(qty)}`)
+    .join(t('、', ', '))
+  const words = t(`线上已售、尚未取走，盘点时请勿计入：${all}`, `Sold online, but not collected. Do not count: ${all}`)
+  return all ? html`<p class="banner limited awaiting">${words}</p>` : null
+}
 
 /* Why the article is not on sale, if it is not. */
 export function saleState(article) {

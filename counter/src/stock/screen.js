@@ -25,6 +25,7 @@ import {
 } from '../shared.js'
 import { FirstCount, askFirstCount } from './first-count.js'
 import {
+  AwaitingPickup,
   areLevelsStale,
   articlesWith,
   levelOf,
@@ -179,6 +180,7 @@ const List = {
       <${Actions} />
       ${!draft().action && html`<${MovementsButton} />`}
       ${draft().action === 'count' && html`<${FirstCount} />`}
+      ${draft().action === 'count' && html`<${AwaitingPickup} />`}
       ${doubt() && html`<p class="banner limited" role="status">${doubt()}</p>`}
       <ul class="levels" key=${props.text} aria-busy=${!levels.value}>
         ${articles.value.slice(0, shown.value).map(row)}
