@@ -213,7 +213,7 @@ static void add_items(struct page_request *r)
 		add_points(r, quote);
 	}
 	html(r,
-	     "<label class=\"row note\"><span>%s</span><input name=note maxlength=60 value=\"%s\" "
+	     "<label class=\"row remark\"><span>%s</span><input name=note maxlength=60 value=\"%s\" "
 	     "placeholder=\"%s\"></label></section>",
 	     tr(r, "备注", "Note"), chosen(r, "note"), tr(r, "口味、包装等，选填", "Optional"));
 }
