@@ -16,7 +16,7 @@ const SCREENS = [
   {
     path: '/board',
     icon: 'board',
-    title: () => t('接单', 'Online'),
+    title: () => t('接单', 'Board'),
     right: 'sell',
     view: Board,
     isShown: () => hasBoard.value,
