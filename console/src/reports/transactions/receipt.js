@@ -22,11 +22,6 @@ const Facts = ({ rows }) => html`<dl class="facts">
 
 const Section = ({ title, rows }) => rows.length > 0 && html`<h3>${title}</h3><${Facts} rows=${rows} />`
 
-const ONLINE_ORDER_LANE = 10000
-
-const laneName = lane =>
-  lane === ONLINE_ORDER_LANE ? t('线上点单', 'Online order') : t(`${lane} 号收银台`, `lane ${lane}`)
-
 const facts = r => [
   [t('类型', 'Type'), kindName(r)],
   [t('金额', 'Amount'), html`<b>${money(r.amount)}</b>`],
@@ -34,7 +29,10 @@ const facts = r => [
   [t('时间', 'Time'), local(r.at)],
   [t('营业日', 'Business day'), r.business_day],
   [t('门店', 'Store'), storeName(r.store)],
-  [t('收银员', 'Cashier'), [nameIn(r, 'cashier'), r.lane && laneName(r.lane)].filter(Boolean).join(' · ')],
+  [
+    t('收银员', 'Cashier'),
+    [nameIn(r, 'cashier'), r.lane && t(`${r.lane} 号收银台`, `lane ${r.lane}`)].filter(Boolean).join(' · '),
+  ],
   [t('授权人', 'Approved by'), nameIn(r, 'approved_by')],
   [t('业绩员工', 'Credited to'), credited(r)],
   [
