@@ -1,4 +1,6 @@
 /* Decides what a till's cancel of an order does; called by agent_verbs.c. */
+#include <string.h>
+
 #include "common/core/ledger/sold.h"
 #include "common/core/till/refund_to_payer.h"
 #include "store-agent/core/agent_internal.h"
@@ -121,6 +123,9 @@ enum code agent_cancel(const struct agent_case *x)
 	const struct refund_command whole = {
 		.is_cancel = true,
 		.reason = online != NULL ? online->reason : NULL,
+		/* OD5 No employee sees this cancel, so a customer could keep what its points have bought. */
+		.refuses_debt = online != NULL && online->cancelled_by == ORDER_BY_CUSTOMER &&
+				strcmp(online->reason, "not_started") != 0,
 		.is_by_merchant = online != NULL && online->cancelled_by != ORDER_BY_CUSTOMER,
 	};
 	const struct agent_loaded *l = x->l;

@@ -102,6 +102,15 @@ enum code online_order_judge_cancel(const struct online_order *o, enum order_can
 	return by == ORDER_BY_SELLER ? CODE_APPROVAL_REQUIRED : CODE_ORDER_CONFLICT;
 }
 
+bool online_order_refuse_cancel(struct online_order *o, const char *reason)
+{
+	if (o->state != ORDER_PLACED)
+		return false;
+	set_text(o->reason, sizeof(o->reason), reason);
+	o->version++;
+	return true;
+}
+
 void online_order_on_sale(struct online_order *o, uint32_t incarnation, uint64_t seq,
 			  int64_t now_ms)
 {

@@ -40,7 +40,7 @@ enum order_state { /* the numbers are stored, and the journal's statements compa
 /* Times are wall times, and 0 until they have come. Amounts are in fen. */
 struct online_order {
 	char number[ONLINE_ORDER_NO_BYTES]; /* "": there is no such order */
-	char reason[ONLINE_ORDER_REASON_BYTES]; /* why it is closed or cancelled; or "" */
+	char reason[ONLINE_ORDER_REASON_BYTES]; /* why it is closed, or is or is not cancelled; or "" */
 	enum order_state state;
 	uint32_t version,
 		reported; /* the version rises with each change; trib-crm has `reported` */
@@ -118,6 +118,9 @@ enum code online_order_judge_sale(const struct online_order *o, bool is_served, 
 
 /* Whether the order may be cancelled now. CODE_APPROVAL_REQUIRED: only with the right `refund`. */
 enum code online_order_judge_cancel(const struct online_order *o, enum order_canceller by);
+
+/* Tell the customer why the order, which stays, is not cancelled. False: it is not placed any more. */
+bool online_order_refuse_cancel(struct online_order *o, const char *reason);
 
 /* The entry at seq of this incarnation has sold the order. The caller sets amounts and pick-up. */
 void online_order_on_sale(struct online_order *o, uint32_t incarnation, uint64_t seq,

@@ -107,7 +107,7 @@ const struct article *catalog_next(const struct catalog *c, const char *store, s
 enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,
 			    struct arena *a, struct sale_command *ret, struct till_facts *facts);
 
-/* Whether the first of the n lines, whose article the store must have, is followed by an option of each of its groups. */
+/* Whether the first of the n lines, whose article the store must have, is followed by an option of each group. */
 bool catalog_has_all_choices(const struct till_context *t, const struct sale_line *lines, size_t n);
 
 /* CT7 The points that a redemption costs. Its item is an SKU, and its points are 0 or those of the article.

@@ -287,7 +287,8 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	}
 	points = e.refund->points_returned - e.refund->points_clawed_back;
 	facts.points_wanted = points < 0 ? -points : 0;
-	is_refusing = type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE && !cmd->is_cancel;
+	is_refusing = cmd->refuses_debt ||
+		      (type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE && !cmd->is_cancel);
 	if (c == CODE_OK)
 		facts.need = need_of(t, of, &facts, !is_refusing);
 	*ret_facts = facts;

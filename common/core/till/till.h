@@ -225,6 +225,7 @@ struct refund_command {
 	/* The refund cancels the order. Of a sale: points that the member lacks become a debt,
 	 * whatever the account type's policy is. Of a top-up: refused if any of it was spent. */
 	bool is_cancel;
+	bool refuses_debt; /* CODE_POINTS_SHORT in place of a points debt, whatever the rules say */
 };
 
 /* What the operation lacks at this node, and other nodes may hold. While HQ is reachable, the agent

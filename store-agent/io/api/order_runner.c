@@ -262,6 +262,15 @@ static void close_order(struct store *s, const char *number, const char *reason)
 		save(s, &o, NULL);
 }
 
+static void refuse_cancel(struct store *s, const char *number)
+{
+	struct online_order o;
+
+	if (journal_read_online_order(s->journal, number, &o) &&
+	    online_order_refuse_cancel(&o, "points_spent"))
+		save(s, &o, NULL);
+}
+
 static void sell(struct store *s, const struct online_order *o)
 {
 	struct command_reader *r = order_reader_create(s, AGENT_VERB_SALE);
@@ -395,6 +404,8 @@ void order_runner_on_answer(struct store *s, const struct agent_answer *x)
 
 	if (c->verb == AGENT_VERB_LOOK_UP)
 		inherit(s, r);
+	else if (c->verb == AGENT_VERB_CANCEL && x->code == CODE_POINTS_SHORT)
+		refuse_cancel(s, r->order_name);
 	else if (c->verb == AGENT_VERB_CANCEL && x->code != CODE_ORDER_CONFLICT)
 		log_event(LOG_LEVEL_WARNING, "online_order_not_cancelled", "why=%s",
 			  code_name(x->code));

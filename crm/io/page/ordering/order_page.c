@@ -455,6 +455,8 @@ static void show_order(struct page_request *r)
 		html(r, "<p role=status>%s</p>",
 		     tr(r, "已向门店申请取消，确认后款项原路退回。",
 			"We have asked the store to cancel. Your money then goes back."));
+	else if (is_in(order, "placed") && json_is_string(json_object_get(order, "reason")))
+		html(r, "<p role=status>%s</p>", order_reason_text(r, json_text(order, "reason")));
 	else if (has(order, "is_too_late") && !is_in(order, "collected"))
 		html(r, "<p role=status>%s</p>",
 		     tr(r, "门店已开始制作，未能取消。如需帮助，请联系门店。",

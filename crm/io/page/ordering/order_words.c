@@ -70,6 +70,8 @@ static const struct {
 	{ " not_paid payment_voided ", "支付未完成，可重新下单。",
 	  "The payment was not completed. You can order again." },
 	{ " customer asked ", "已按您的要求取消。", "It is cancelled, as you have asked." },
+	{ " points_spent ", "本单获得的积分已使用，不能自行取消。请联系门店。",
+	  "You have used this order's points, so only the store can cancel it. Please call it." },
 	{ " replaced ", "您已另下一单，本单已关闭。",
 	  "You have placed another order, so this one is closed." },
 	{ " not_started ", "很抱歉，门店未能按时制作，订单已自动取消。",
