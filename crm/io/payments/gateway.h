@@ -87,8 +87,8 @@ struct gateway_order {
 	 * paid stays DONE after its refund. */
 	const struct gateway_agreement *agreement;
 
-	/* The store's code in a store payment, whose query may end as UNKNOWN; otherwise NULL. That of an online order is
-	 * created and closed like an online top-up. */
+	/* The store's code in a store payment, whose query may end as UNKNOWN; otherwise NULL. That of an online
+	 * order is created and closed like an online top-up. */
 	const char *store;
 	const char *code; /* GATEWAY_PAY, which also needs `subject` */
 

@@ -25,7 +25,8 @@ json_t *pass_code_request(const struct page_request *r, const char *purpose);
 /* Return whether HQ's answer to that says that the pass has ended, and remove the pass if so. */
 bool pass_drop_if_ended(struct page_request *r, const json_t *answer);
 
-/* A step that posts `body` to this static path at HQ, with the member's account, and with the form's `pin` or, if that is
+/* A step that posts `body` to this static path at HQ, with the member's account, and with the form's `pin` or, if
+ * that is
  * empty, the browser's pass. It takes body, and uses `text`. `next` gets HQ's answer; its `result` is "pin_locked" also
  * after too many wrong PINs on the page (CR17). False: there is no such PIN or pass, and the request goes on. */
 bool pass_prove(struct page_request *r, const char *path, json_t *body, page_answer_handler *next);

@@ -238,7 +238,10 @@ int64_t checkout_authorized_amount(const struct page_request *r)
 {
 	const json_t *cart = json_object_get(r->kept, "cart"),
 		     *quote = json_object_get(r->kept, "quote");
-	int64_t by_points = page_int(quote, "paid_by_points");
+	/* The host must not get more than the page has shown. */
+	int64_t by_points = page_int(cart, "use_points") > 0 && page_int(quote, "points_used") > 0 ?
+				    page_int(quote, "paid_by_points") :
+				    0;
 
 	if (is_gift(r))
 		return article_on(r->cart->lines[0].article->row,
@@ -303,7 +306,8 @@ static bool is_as_confirmed(const struct page_request *r)
 	       page_has(r, "payable",
 			is_gift(r) ? html_count(cart, "gift_points").text :
 				     html_count(quote, "payable").text) &&
-	       page_has(r, "points_used", html_count(quote, "points_used").text);
+	       page_has(r, "points_used", html_count(quote, "points_used").text) &&
+	       page_has(r, "paid_by_points", html_count(quote, "paid_by_points").text);
 }
 
 static const char *refusal_of(const struct page_request *r)

@@ -316,6 +316,8 @@ static void add_hidden_fields(struct page_request *r, const json_t *quote)
 	     is_gift(r) ? html_count(kept(r, "cart"), "gift_points").text :
 			  html_count(quote, "payable").text,
 	     html_count(quote, "points_used").text);
+	html(r, "<input type=hidden name=paid_by_points value=%s>",
+	     html_count(quote, "paid_by_points").text);
 	for (size_t i = 0; i < sizeof(choices) / sizeof(choices[0]); i++) {
 		if (strcmp(choices[i], "tender") != 0)
 			html(r, "<input type=hidden name=%s value=\"%s\">", choices[i],
