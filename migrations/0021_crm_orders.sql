@@ -14,7 +14,7 @@ CREATE TABLE crm.online_order (
 	wallet text CHECK (wallet IN ('wechat', 'alipay')),
 	is_gift boolean NOT NULL DEFAULT false,
 	is_later boolean NOT NULL DEFAULT false,
-	browser bytea,                 -- these two are keyed hashes, and are erased once the order is sold, or an hour old
+	browser bytea,                 -- two keyed hashes, which are erased once the order is sold, or an hour old
 	address bytea,
 	cancel_reason text,            -- the customer wants it cancelled
 	paid_at timestamptz,           -- when a query has found its wallet's payment paid

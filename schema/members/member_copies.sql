@@ -74,7 +74,8 @@ CREATE OR REPLACE FUNCTION trib.copy_orders(since timestamptz) RETURNS SETOF jso
 	)
 	FROM crm.online_order o
 	WHERE ask_at IS NOT NULL
-		OR created_at > since - interval '40 days' AND greatest(created_at, ended_at) > since - interval '1 hour'
+		OR created_at > since - interval '40 days'
+			AND greatest(created_at, ended_at) > since - interval '1 hour'
 $$;
 
 -- Puts back an object of trib.copy_orders(), while trib-crm does not run. A payment that the database lacks begins
@@ -87,7 +88,8 @@ BEGIN
 	DELETE FROM crm.online_order WHERE number = o.number AND (incarnation, version) < (o.incarnation, o.version);
 	INSERT INTO crm.online_order SELECT o.* ON CONFLICT (number) DO NOTHING;
 	INSERT INTO crm.payment (
-		number, node, incarnation, store, order_no, gateway, merchant, amount, created_at, pay_by, due_at, is_link
+		number, node, incarnation, store, order_no, gateway, merchant, amount, created_at, pay_by, due_at,
+		is_link
 	)
 	SELECT p.number, p.node, p.incarnation, p.store, p.order_no, p.gateway, p.merchant, p.amount, p.created_at,
 		p.pay_by, now(), true

@@ -180,8 +180,8 @@ CREATE OR REPLACE FUNCTION crm.drop_void_refund(of_payment text) RETURNS boolean
 	SELECT NOT EXISTS (SELECT FROM crm.refund WHERE payment = of_payment AND kind = 'void');
 $$;
 
--- Counts a refund against a store's quota, as trib.quota_take() does. It writes nothing else of `trib`. Any customer can
--- cause the refund of an online order that nobody has started, so those have a quota of their own.
+-- Counts a refund against a store's quota, as trib.quota_take() does. It writes nothing else of `trib`. Any
+-- customer can cause the refund of an online order that nobody has started, so those have a quota of their own.
 CREATE OR REPLACE FUNCTION crm.take_refund_quota(of_store text, amount bigint, id text)
 RETURNS boolean
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -191,7 +191,8 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 			FROM crm.refund r
 			JOIN crm.payment p ON p.number = r.payment AND p.is_link
 			JOIN crm.online_order o ON o.number = p.order_no AND o.node = p.node
-			WHERE r.id = $3 AND o.started_at IS NULL AND o.state IN ('unpaid', 'closed', 'placed', 'cancelled')
+			WHERE r.id = $3 AND o.started_at IS NULL
+				AND o.state IN ('unpaid', 'closed', 'placed', 'cancelled')
 		) THEN 'order_refunds' ELSE 'gateway_refunds' END,
 		'store', code, $2, $3
 	)

@@ -418,7 +418,8 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 			LIMIT 5 -- more would hide the other tasks
 		)
 		UNION ALL
-		SELECT 2, o.kind, count(*), min(o.since), CASE o.kind WHEN 'order_overdue' THEN 'danger' ELSE 'warning' END,
+		SELECT 2, o.kind, count(*), min(o.since),
+			CASE o.kind WHEN 'order_overdue' THEN 'danger' ELSE 'warning' END,
 			'/ordering?store=' || (array_agg(s.code ORDER BY o.since, s.code))[1],
 			(array_agg(trib.name_of(s) ORDER BY o.since, s.code))[1]
 		FROM trib.order_troubles() o

@@ -124,7 +124,8 @@ CREATE OR REPLACE FUNCTION trib.minute_of_slot(time_zone text, day date, slot bi
 
 -- Returns the topics of which a store gets a month's rows only after that month. Most sales add to them.
 CREATE OR REPLACE FUNCTION trib.deferred_topics() RETURNS text[] LANGUAGE sql IMMUTABLE PARALLEL SAFE
-	RETURN '{sales, walk_ins, online_orders, cashier, tender, category, sku, time, value, promotion, staff}'::text[];
+	RETURN '{sales, walk_ins, online_orders, cashier, tender, category, sku, time, value, promotion, staff}'
+		::text[];
 
 -- Returns the first month that has no rows of this topic and store (B171). `days_from` is from trib.report_month.
 CREATE OR REPLACE FUNCTION trib.months_end(topic text, store integer, days_from date) RETURNS date

@@ -42,7 +42,7 @@ LANGUAGE sql STABLE AS $$
 		WHEN o.state = 'sending' OR crm.order_cancel_reason(o, at) IS NOT NULL
 			OR o.state = 'unpaid' AND (crm.payment_of_order(o)).state <> 'created'
 			OR book.is_fenced(o.node, o.incarnation)
-		THEN at + CASE WHEN at < o.created_at + interval '15 minutes' THEN interval '1 s' ELSE interval '5 s' END
+		THEN at + CASE WHEN at < o.created_at + interval '15 minutes' THEN interval '1 s' ELSE '5 s' END
 		WHEN o.state = 'placed' THEN least(at + interval '10 minutes', o.pickup_at + interval '10 minutes')
 		ELSE at + interval '10 minutes'
 	END
@@ -57,7 +57,8 @@ BEGIN
 		pickup_no = o.pickup_no, pickup_at = o.pickup_at, due_at = o.due_at, sold_at = o.sold_at,
 		started_at = o.started_at, ready_at = o.ready_at, ended_at = o.ended_at, shelf = o.shelf,
 		payable = o.payable, refunded = o.refunded, points_used = o.points_used,
-		points_earned = o.points_earned, cart = NULL, ask_at = crm.next_order_ask(o, at),
+		points_earned = o.points_earned, cancel_reason = o.cancel_reason, cart = NULL,
+		ask_at = crm.next_order_ask(o, at),
 		browser = CASE WHEN o.txn IS NULL THEN browser END, address = CASE WHEN o.txn IS NULL THEN address END
 	WHERE number = o.number;
 END
@@ -216,9 +217,15 @@ BEGIN
 	SELECT * INTO o FROM crm.online_order WHERE number = r->>'number' AND node = its_node FOR UPDATE;
 	IF NOT FOUND OR (its_incarnation, (r->'version')::integer) < (o.incarnation, o.version)
 		OR o.txn IS NOT NULL AND NOT r ? 'txn'
+		-- Only a stolen host reports these two.
+		OR r->>'txn' <> coalesce(o.store || substring(r->>'txn' FROM '-[0-9]{1,4}-[0-9]{1,18}$'), '')
+		OR crm.time_of_ms((r->'pickup_ms')::bigint) > o.created_at + interval '33 days'
 		OR o.state = 'cancelled' AND r->>'state' <> 'cancelled'
 	THEN
 		RETURN;
+	END IF;
+	IF r->>'reason' = 'points_spent' AND (r->'version')::integer > o.version THEN
+		o.cancel_reason := NULL;
 	END IF;
 	SELECT its_incarnation, x.state, x.version, x.reason, x.txn, x.pickup_no, x.payable, coalesce(x.refunded, 0),
 		coalesce(x.points_used, o.points_used), coalesce(x.points_earned, 0), coalesce(x.shelf, o.shelf),
@@ -298,7 +305,8 @@ $$;
 
 -- ---- the books ----
 
--- Returns the booked entries of these ranges that sell or cancel an online order. A sale has its Pickup (31): at_ms (1),
+-- Returns the booked entries of these ranges that sell or cancel an online order. A sale has its Pickup (31):
+-- at_ms (1),
 -- no (3), due_ms (4) and is_later (5). Its lines (3) have sku (1), qty_milli (3), amount (4) and is_option (46). Each
 -- OFFSET 0 keeps the lookup by index, and the slow parsing for the end.
 CREATE OR REPLACE FUNCTION book.online_order_entries(ranges crm.range[])
@@ -328,8 +336,10 @@ BEGIN
 	SELECT p.pickup IS NULL, jsonb_build_object(
 		'number', e.number, 'node', e.node, 'incarnation', e.incarnation, 'store', s.code, 'account', e.account,
 		'txn', concat_ws('-', s.code, e.incarnation, e.seq), 'sold_at', e.at, 'is_gift', p.is_gift,
-		'is_later', trib.int_of(p.pickup, 5) <> 0, 'pickup_no', trib.int_of(p.pickup, 3),
-		'pickup_at', crm.time_of_ms(trib.int_of(p.pickup, 1)), 'due_at', crm.time_of_ms(trib.int_of(p.pickup, 4)),
+		'is_later', trib.int_of(p.pickup, 5) <> 0,
+		'pickup_no', trib.int_of(p.pickup, 3) & 2147483647,
+		'pickup_at', crm.time_of_ms(trib.int_of(p.pickup, 1)),
+		'due_at', crm.time_of_ms(trib.int_of(p.pickup, 4)),
 		'payable', CASE WHEN p.is_gift THEN 0 ELSE e.amount END,
 		'shelf', CASE WHEN p.is_gift THEN 0 ELSE trib.int_of(p.body, 1) END,
 		'points_used', trib.int_of(p.body, CASE WHEN p.is_gift THEN 1 ELSE 7 END),
@@ -345,11 +355,13 @@ BEGIN
 				)
 			)))
 			FROM (
-				SELECT convert_from(trib.field_of(x, 1), 'UTF8'), trib.int_of(x, 3) / 1000, trib.int_of(x, 4),
+				SELECT trib.ascii_of(trib.field_of(x, 1)), trib.int_of(x, 3) / 1000, trib.int_of(x, 4),
 					trib.int_of(x, 46) <> 0
-				FROM trib.fields_of(CASE WHEN p.pickup IS NOT NULL AND NOT p.is_gift THEN p.body END, 3) x
+				FROM trib.fields_of(
+					CASE WHEN p.pickup IS NOT NULL AND NOT p.is_gift THEN p.body END, 3
+				) x
 				UNION ALL
-				SELECT convert_from(trib.field_of(p.body, 2), 'UTF8'), 1, 0, false
+				SELECT trib.ascii_of(trib.field_of(p.body, 2)), 1, 0, false
 				WHERE p.pickup IS NOT NULL AND p.is_gift
 			) l(sku, qty, amount, is_option)
 		)
@@ -405,8 +417,8 @@ BEGIN
 END
 $$;
 
--- OD7 Ends the order if its host is fenced, and no other can take it over. Returns whether it has. The caller has locked
--- the order.
+-- OD7 Ends the order if its host is fenced, and no other can take it over. Returns whether it has. The caller
+-- has locked the order.
 CREATE OR REPLACE FUNCTION crm.end_order_of_fenced_host(o crm.online_order, at timestamptz) RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
@@ -423,7 +435,8 @@ BEGIN
 		SELECT 'closed', 'host_replaced' INTO o.state, o.reason;
 	ELSIF o.refunded > 0 AND o.refunded >= o.payable THEN
 		SELECT 'cancelled', 'refunded' INTO o.state, o.reason;
-	ELSIF at > o.pickup_at + interval '3 days' THEN -- no host takes it any more
+	-- No host takes it any more. One that nobody has started stays on Today until somebody refunds it.
+	ELSIF at > o.pickup_at + interval '3 days' AND (o.started_at IS NOT NULL OR o.state = 'ready') THEN
 		o.state := 'uncollected';
 	ELSE
 		UPDATE crm.online_order SET refunded = o.refunded WHERE number = o.number AND refunded <> o.refunded;
@@ -442,7 +455,9 @@ DECLARE
 	s crm.online_order;
 	o crm.online_order;
 BEGIN
-	FOR e IN SELECT * FROM book.online_order_entries(ranges) LOOP
+	-- In the order in which a host's reports lock them. That keeps each order's entries in theirs.
+	FOR e IN SELECT * FROM book.online_order_entries(ranges) WITH ORDINALITY ORDER BY sold->>'number', ordinality
+	LOOP
 		s := jsonb_populate_record(NULL::crm.online_order, e.sold);
 		IF NOT e.is_cancel THEN
 			PERFORM crm.follow_order_sale(s, at);
@@ -450,7 +465,8 @@ BEGIN
 		END IF;
 		SELECT * INTO o
 		FROM crm.online_order
-		WHERE (number, node, is_gift) = (s.number, s.node, s.is_gift) AND state IN ('placed', 'preparing', 'ready')
+		WHERE (number, node, is_gift) = (s.number, s.node, s.is_gift)
+			AND state IN ('placed', 'preparing', 'ready')
 		FOR UPDATE;
 		CONTINUE WHEN NOT FOUND;
 		SELECT 'cancelled', crm.order_cancel_reason(o, at), o.payable, s.sold_at
@@ -473,7 +489,8 @@ BEGIN
 		FOR UPDATE OF x SKIP LOCKED
 	LOOP
 		IF NOT crm.end_order_of_fenced_host(o, at) THEN
-			UPDATE crm.online_order SET ask_at = at WHERE number = o.number AND ask_at > at + interval '5 s';
+			UPDATE crm.online_order SET ask_at = at
+			WHERE number = o.number AND ask_at > at + interval '5 s';
 		END IF;
 	END LOOP;
 
@@ -539,6 +556,15 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	SELECT EXISTS (SELECT FROM crm.online_order WHERE node = of AND ask_at IS NOT NULL)
 $$;
 
+-- OD6 Returns whether this entry is the sale of an open online order; see above for the role.
+CREATE OR REPLACE FUNCTION trib.is_open_order(of integer, its_incarnation integer, seq bigint) RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	SELECT EXISTS (
+		SELECT FROM crm.online_order
+		WHERE node = of AND ask_at IS NOT NULL AND txn = concat_ws('-', store, its_incarnation, seq)
+	)
+$$;
+
 -- Returns whether an account or its kin have any online order; see above for the role.
 CREATE OR REPLACE FUNCTION trib.has_online_orders(of uuid) RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -576,7 +602,8 @@ BEGIN
 			GROUP BY 1
 		)
 		SELECT coalesce(jsonb_agg(jsonb_build_object(
-			'sku', sku, 'times', times, 'name', jsonb_build_object('zh', name, 'en', coalesce(name_en, name))
+			'sku', sku, 'times', times,
+			'name', jsonb_build_object('zh', name, 'en', coalesce(name_en, name))
 		) ORDER BY times DESC, last_at DESC, sku), '[]')
 		FROM (
 			SELECT a.sku, a.name, a.name_en, times, last_at

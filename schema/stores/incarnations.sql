@@ -281,6 +281,7 @@ $$;
 --
 -- An entry that put value onto a card (a top-up or a refund) can be refunded only by the store that took it, which
 -- names it by its entry. A walk-in sale, which has no account, can be refunded only by the store that sold.
+-- So can an open online order (OD6).
 -- For other stores, such a receipt of an earlier host `is_reserved`, and `holder` is its store's active host.
 CREATE OR REPLACE FUNCTION trib.find_receipt(
 	node integer, asker integer, incarnation_no integer, entry bigint, ordered text
@@ -359,7 +360,7 @@ BEGIN
 		trib.holder_of(node, incarnation_no)
 	);
 
-	IF trib.is_active(holder) OR holder = 0 THEN
+	IF trib.is_active(holder) OR holder = 0 AND NOT trib.is_open_order(node, incarnation_no, entry) THEN
 		RETURN QUERY SELECT incarnation_no, entry, holder, false;
 	ELSE
 		RETURN QUERY
@@ -367,6 +368,7 @@ BEGIN
 		FROM trib.entry_at(node, incarnation_no, entry) e
 		CROSS JOIN LATERAL (
 			SELECT asker = node OR e.kind = trib.kind_no('sale') AND e.account IS NOT NULL
+				AND NOT trib.is_open_order(node, incarnation_no, entry)
 		) x(may_take)
 		LEFT JOIN trib.incarnation i ON NOT may_take AND i.store = node AND i.state = 'active'
 		WHERE e.kind = ANY (trib.kind_nos('top_up', 'sale', 'refund')) AND (may_take OR i.store IS NOT NULL)
