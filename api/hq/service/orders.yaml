@@ -124,7 +124,7 @@ paths:
                 node: {type: integer, minimum: 1, maximum: 1048575}
                 incarnation: {type: integer, minimum: 1, maximum: 2047}
                 order_no: {$ref: '#/components/schemas/OnlineOrderNumber'}
-                amount: {type: integer, minimum: 0, maximum: 200000, description: 'Fen of value, and of what points pay.'}
+                amount: {type: integer, minimum: 0, maximum: 200000, description: 'Fen that value and points pay.'}
                 pin: {type: string, minLength: 4, maxLength: 12, pattern: '^[0-9]+$'}
                 pass: {type: string, minLength: 1, maxLength: 80}
               additionalProperties: false

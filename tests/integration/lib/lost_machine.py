@@ -12,7 +12,7 @@ from rows_case import NOON
 from trib_backup import books, recent, restore
 
 
-class LostMachine(RestoreCase):
+class SavedMachine(RestoreCase):
     """HQ, the relay and the store `own` are on the machine that is lost. The store `other` has a host of its own."""
 
     def setUp(self):

@@ -43,6 +43,22 @@ class OneOrder(OrderCase):
         self.assertEqual(self.holdings(customer), (33000, 0, 1))
         self.board.wait(order, state="cancelled", reason="customer")
 
+    def test_a_member_who_has_spent_the_order_s_points_cannot_cancel_it(self):
+        customer = self.member_with()
+        customer.add("Canvas bag", qty=21)
+        order = self.placed(customer, tender="wechat")
+        self.assertEqual(self.holdings(customer)[1], 609)
+        gift = self.placed(customer, gift="BAG")
+
+        order.press("cancel")
+
+        order.wait("only the store can cancel it")
+        self.assertEqual(self.gateways.kept(order.payment), 60900)
+        gift.press("cancel")
+        gift.wait("back on your card")
+        order.press("cancel")
+        self.wait_kept(order, 0)
+
     def test_case_06_a_price_that_changes_during_payment_closes_the_order(self):
         customer = self.fill(self.silver())
         order = self.place(customer, tender="wechat")
@@ -384,8 +400,8 @@ class Serving(OrderCase):
 
 @pytest.mark.extended
 class Sizes(OrderCase):
-    catalog = CATALOG + "".join(f"D{n},饮品第{n}号加长的名字,Drink {n:02d} with a long name,coffee,,,9,yes\n" for n in range(30)) \
-        + "SYRUP,糖浆,Syrup,,,,1,,,,,,coffee\nMINT,薄荷糖,Mint,retail,,,2,yes\n"
+    catalog = CATALOG + "SYRUP,糖浆,Syrup,,,,1,,,,,,coffee\nMINT,薄荷糖,Mint,retail,,,2,yes\n" + "".join(
+        f"D{n},饮品第{n}号加长的名字,Drink {n:02d} with a long name,coffee,,,9,yes\n" for n in range(30))
 
     def test_thirty_different_drinks_with_five_options_each(self):
         customer = self.member_with(100000)

@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import json
 import os
 import random
 import time
@@ -9,7 +10,7 @@ import time
 import pytest
 
 from harness import seeds, wait_until
-from lost_machine import LostMachine
+from lost_machine import SavedMachine
 from order_case import RULES, SHELF, Checkout, Order, OrderCase
 
 CAKE = 18810
@@ -104,6 +105,8 @@ class CakeCase(OrderCase):
 
 @pytest.mark.extended
 class NewHost(CakeCase):
+    stores = 2
+
     def test_case_13_a_new_host_gets_the_open_orders_and_not_the_others(self):
         customer, cake = self.order_cake()
         cancelled, unpaid = self.placed(self.fill(self.customer())), self.place(self.fill(self.customer()))
@@ -125,11 +128,13 @@ class NewHost(CakeCase):
         cake.wait("Collected All orders")
         self.assertEqual(self.holdings(customer)[0], 33000 - CAKE)
 
-    def test_a_new_host_can_cancel_an_order_of_the_old_one(self):
+    def test_only_the_new_host_can_cancel_an_order_of_the_old_one(self):
         customer = self.fill(self.silver())
         by_balance, by_wallet = self.placed(customer), self.placed(self.fill(self.customer()))
         self.replace_host()
 
+        refund = {"order_no": "R1", "of": {"txn": self.board.wait(by_balance, is_inherited=True)["txn"]}}
+        self.assertGreaterEqual(self.chain.till("0102", "POST", "/v1/refunds", refund)[0], 400)
         for order in (by_balance, by_wallet):
             self.board.wait(order, is_inherited=True)
             got, answer = self.board.ask(f"POST online-orders/{order.number}/cancel", {"reason": "by_store"})
@@ -138,6 +143,29 @@ class NewHost(CakeCase):
 
         self.wait_kept(by_wallet, 0)
         self.assertEqual(self.holdings(customer)[:2], (33000, 0))
+
+    def test_reports_of_a_stolen_host_stop_nothing_and_an_order_that_was_never_made_stays_on_today(self):
+        order = self.placed(self.fill(self.customer()))
+        txn, ids = self.copy(order, "txn"), self.host_ids()
+        for forged in ({"txn": "0101-99999999999-1"}, {"txn": txn, "pickup_ms": 4000000000000}):
+            report = json.dumps({"number": order.number, "state": "ready", "version": 99, "payable": 1, **forged})
+            self.chain.sql(f"SELECT crm.take_order_report({ids['node']}, {ids['incarnation']}, '{report}', now())")
+        self.assertEqual(self.copy(order), "placed")
+        self.chain.sql(f"UPDATE crm.online_order SET pickup_at = now() - interval '4 days', ask_at = 'infinity',"
+                       f" due_at = now() - interval '4 days' WHERE number = '{order.number}'")
+        self.chain.wait_at_rest()
+        self.chain.kill(self.chain.store("0101"))
+        self.chain.tribctl("store", "revoke", "0101", "--yes", "--reason", "a test")
+        self.chain.sql("SELECT crm.tend_orders(now())")
+
+        self.assertEqual(self.copy(order), "placed")
+        self.assertIn("order_overdue", [task["kind"] for task in self.call("GET", "/v1/today")[1]["tasks"]])
+        self.chain.replace("0101")
+        self.boards["0101"] = self.pair_board("0101")
+        wait_until(lambda: self.chain.till("0101", "POST", "/v1/refunds",
+                                           {"order_no": "R2", "of": {"txn": txn}})[0] in (200, 201))
+        order.wait("Order cancelled")
+        self.wait_kept(order, 0)
 
 
 @pytest.mark.extended
@@ -171,7 +199,7 @@ class Restores(CakeCase):
 @pytest.mark.extended
 class LostWithTheDatabase(CakeCase):
     def test_case_13_the_minute_s_copy_brings_back_notes_and_unused_payments(self):
-        machine, online = LostMachine(), self.chain.store("ONLINE")
+        machine, online = SavedMachine(), self.chain.store("ONLINE")
         self.addCleanup(machine.doCleanups)
         machine.use(self.chain)
         machine.back_up()
@@ -270,8 +298,8 @@ class Kills(OrderCase):
                 self.pass_time(900)
 
         self.pass_time(400)
-        wait_until(lambda: self.serve() and not self.chain.sql("SELECT 1 FROM crm.online_order WHERE ask_at IS NOT NULL"),
-                   180)
+        any_open = "SELECT 1 FROM crm.online_order WHERE ask_at IS NOT NULL"
+        wait_until(lambda: self.serve() and not self.chain.sql(any_open), 180)
         self.chain.wait_at_rest()
         sold = dict(self.chain.sql(
             "SELECT order_no, sum(CASE kind WHEN 'sale' THEN 1 ELSE -1 END) FROM book.journal_entry"

@@ -172,7 +172,8 @@ class OnTheMenu(OrderCase):
 
     def test_a_member_s_usual_articles_come_before_the_best_sellers_until_they_turn_that_off(self):
         customer, other = self.member_with(), self.member_with()
-        for buyer, sku, times in ((customer, "TART", 2), (customer, "COLD", 1), (other, "TOAST", 5), (other, "HOUSE", 6)):
+        for buyer, sku, times in ((customer, "TART", 2), (customer, "COLD", 1), (other, "TOAST", 5),
+                                  (other, "HOUSE", 6)):
             for _ in range(times):
                 self.sell_to(buyer, 1000, sku=sku)
         self.chain.wait_at_rest(with_reports=True)

@@ -1,4 +1,4 @@
-"""Times 100 menus and 5 orders a second over all stores, with 200 articles, and then measures the WAL of the idle chain.
+"""Times 100 menus and 5 orders a second over all stores, with 200 articles, and then measures the idle chain's WAL.
 
 TRIB_ORDER_STORES sets the number of stores, and makes the test judge these figures. A third of the menus are members'
 first pages, which have suggestions from 20 sales."""
@@ -36,7 +36,8 @@ def percentile(seconds, percent):
 
 @pytest.mark.extended
 class Load(OrderCase):
-    catalog = CATALOG + "".join(f"A{n},商品{n},Article {n},kind{n % 10},类别{n % 10},Kind {n % 10},9,yes\n" for n in range(190))
+    catalog = CATALOG + "".join(f"A{n},商品{n},Article {n},kind{n % 10},类别{n % 10},Kind {n % 10},9,yes\n"
+                                for n in range(190))
 
     @classmethod
     def new_chain(cls):

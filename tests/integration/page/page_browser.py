@@ -81,6 +81,22 @@ class Phone:
         self.pictures.mkdir(exist_ok=True)
         (self.pictures / file).write_bytes(self.driver.get_screenshot_as_png())
 
+    def snap(self):
+        """The screen as a PNG in base64, once its pictures are loaded."""
+        self.driver.execute_script("return Promise.allSettled([...document.images].slice(0, 5).map(i => i.decode()))")
+        return self.driver.get_screenshot_as_base64()
+
+    def keep_side_by_side(self, file, snaps):
+        """Keep one picture of these screens. It leaves the page."""
+        self.driver.get("data:text/html,<body style='display:flex;gap:14px;margin:14px;background:gainsboro'>")
+        self.resize(width=len(snaps) * (SCREEN["width"] + 14) + 14, height=SCREEN["height"] + 28, mobile=False)
+        self.driver.execute_script("document.body.innerHTML = arguments[0];"
+                                   "return Promise.all([...document.images].map(i => i.decode()))",
+                                   "".join(f'<img src="data:image/png;base64,{snap}">' for snap in snaps))
+        self.pictures.mkdir(exist_ok=True)
+        (self.pictures / file).write_bytes(self.driver.get_screenshot_as_png())
+        self.resize()
+
     def look(self, name):
         """Judge the page, whose pictures are page-NAME.LANGUAGE.WIDTH.png. Returns its text."""
         wrong = []

@@ -13,7 +13,7 @@ from approvers import Approvers
 from cards_case import Cards
 from harness import http, wait_until
 from incarnations_case import REASON
-from lost_machine import LostMachine
+from lost_machine import SavedMachine
 from rows_case import ACCOUNT, NOON, OTHER_ACCOUNT, RowsCase, at
 from trib_backup import result
 
@@ -23,7 +23,7 @@ BOOKS = ("SELECT * FROM trib.card_decision", "SELECT staff, is_disabled FROM tri
          "SELECT account, principal + bonus + in_transit, points FROM book.account_balance")
 
 
-class CopyCase(Cards, LostMachine):
+class CopyCase(Cards, SavedMachine):
     def join(self, host, phone, paid):
         """The card of a new member, whose record HQ has."""
         card = self.booked_card(host, paid, member={"name": "王小明", "phone": phone, "consent": {"text": "SMS"}})

@@ -54,7 +54,9 @@ const columns = now => [
 
 function Filters({ state, store }) {
   const choose = changed => go('/ordering', withoutEmpty({ state, store, ...changed }))
-  const states = wordOptions('online_order_state').map(([name, label]) => [name, label()])
+  const states = wordOptions('online_order_state')
+    .filter(([name]) => name !== 'sending')
+    .map(([name, label]) => [name, label()])
   return html`<div class="entries">
     <${StoreChoice} value=${store} choose=${code => choose({ store: code })} />
     <${Choice}
