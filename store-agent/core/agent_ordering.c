@@ -181,9 +181,9 @@ enum code agent_order_admit(const struct agent_case *x)
 
 	if (c->order != NULL)
 		return is_purchase(c) ? judge_purchase(x) : judge_cancel(x);
-	if (o->number[0] == '\0')
+	if (o->number[0] == '\0' && !(is_purchase(c) && online_order_is_number(c->order_no)))
 		return CODE_OK;
-	/* A cashier could otherwise spend a customer's payment on other goods. */
+	/* A cashier could otherwise spend a customer's payment on other goods, or hide a sale from the day's check. */
 	if (is_purchase(c) || (c->verb == AGENT_VERB_CANCEL && o->sale_seq == 0)) {
 		x->facts->param = "order_no";
 		x->facts->detail = DETAIL("这是线上订单的单号", "is the number of an online order");
