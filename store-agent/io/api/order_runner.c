@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/core/ledger/sold.h"
+#include "common/core/pricing/share.h"
 #include "common/core/till/catalog.h"
 #include "common/io/fault.h"
 #include "common/io/json_text.h"
@@ -382,7 +383,11 @@ static void inherit(struct store *s, const struct command_reader *r)
 		return;
 	online_order_inherit(&o, r->order_name, e->incarnation, e->seq, e->wall_ms);
 	agent_order_read_sale(e, &o);
-	o.refunded = json_integer_value(json_object_get(request, "refunded"));
+	/* trib-crm does not know yet what this host has just refunded. */
+	o.refunded = most(json_integer_value(json_object_get(request, "refunded")),
+			  journal_refunded_of_earlier(s->journal, e->incarnation, e->seq));
+	if (o.refunded > 0 && o.refunded >= o.payable)
+		return;
 	data = json_pack("{s:o, s:s*, s:s*}", "lines", order_reader_lines(e), "note",
 			 json_string_value(json_object_get(request, "note")), "digits",
 			 json_string_value(json_object_get(request, "digits")));

@@ -524,6 +524,8 @@
 	X(ONLINE_ORDER_DATA, "SELECT data FROM online_order WHERE number = ?1")                    \
 	X(ONLINE_ORDER_OF_SALE,                                                                    \
 	  "SELECT * FROM online_order WHERE sale_incarnation = ?1 AND sale_seq = ?2")              \
+	X(ONLINE_ORDER_REFUNDED, "SELECT coalesce(max(refunded), 0) FROM foreign_receipt "         \
+				 "WHERE node = ?1 AND incarnation = ?2 AND seq = ?3")              \
 	X(ONLINE_ORDER_OPEN, "SELECT * FROM online_order WHERE state <= 3 ORDER BY pickup_ms")     \
 	X(ONLINE_ORDER_UNREPORTED,                                                                 \
 	  "SELECT * FROM online_order WHERE reported <> version ORDER BY confirmed_ms")            \

@@ -105,6 +105,21 @@ int journal_forget_online_orders(struct journal *j, int64_t now_ms)
 	return journal_write(j, st);
 }
 
+int64_t journal_refunded_of_earlier(struct journal *j, uint32_t incarnation, uint64_t seq)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ONLINE_ORDER_REFUNDED);
+	int64_t fen;
+
+	journal_bind_int(st, 1, j->node);
+	journal_bind_int(st, 2, incarnation);
+	journal_bind_int(st, 3, (int64_t)seq);
+	if (!journal_row(j, st))
+		journal_die(j, "online_order_refunded");
+	fen = sqlite3_column_int64(st, 0);
+	journal_reset(st);
+	return fen;
+}
+
 void journal_count_online_orders(struct journal *j, int32_t day, struct order_facts *f)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ONLINE_ORDER_COUNT);

@@ -33,6 +33,9 @@ int MUST_CHECK journal_put_online_order(struct journal *j, const struct online_o
 /* Delete the orders that have ended long ago, with their notes. */
 int MUST_CHECK journal_forget_online_orders(struct journal *j, int64_t now_ms);
 
+/* The fen that this host knows to be refunded of an earlier incarnation's sale. */
+int64_t journal_refunded_of_earlier(struct journal *j, uint32_t incarnation, uint64_t seq);
+
 /* Set what the other orders contribute to *f, whose pick-up must be set. `day` is that of the next entry. */
 void journal_count_online_orders(struct journal *j, int32_t day, struct order_facts *f);
 
