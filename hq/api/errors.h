@@ -437,9 +437,9 @@ struct http_request;
 	  "该店的会员卡需要新的归属门店：必须是另一家已有主机的门店。", \
 	  "The store's cards need a new home, which must be another store with a host.") \
 	X(HQ_ERROR_ONLINE_ORDERS_OPEN, 409, "online_orders_open", \
-	  "这家门店还有未完成的线上订单。请先关闭线上点单，并在收银台交付或取消这些订单；主机损坏的，请先更换主机。", \
-	  "This store has open online orders. Switch ordering off, and hand them over or cancel them at " \
-	  "the counter. If its host is broken, replace that first.") \
+	  "还有未完成的线上订单。请先让门店在收银台交付或取消；主机损坏的，请先更换主机。", \
+	  "An online order is still open. Its store must first hand it over or cancel it at the " \
+	  "counter. If the store's host is broken, replace that first.") \
 	X(HQ_ERROR_ORDERS_QUEUED, 409, "orders_queued", \
 	  "这台主机还有未扣款的离线收单，停用后无法再扣款。请先让店长处理；确实要放弃，请在 tribctl 命令中加 --give-up-queued。", \
 	  "This host has unpaid queued orders, which nobody can charge once it is stopped. Let the " \

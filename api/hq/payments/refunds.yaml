@@ -8,7 +8,7 @@ paths:
       description: >-
         Changes nothing. Without `amount`, it shows all that is left, or a membership's unused days. Refusals:
         `no_sale`, `walk_in_sale`, `refund_exceeds_sale`, `holder_offline`, `account_closed`, `in_old_system`,
-        `seller_takes_no_top_ups`.
+        `seller_takes_no_top_ups`, `online_orders_open`.
       x-title: [试算消费退款, Preview the refund of a sale]
       x-rights: [cards]
       x-flags: [logged]

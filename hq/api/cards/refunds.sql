@@ -2,7 +2,11 @@
 -- columns: account, error
 -- The account of a sale, or the receiver of its membership. There is no row unless the books have this entry.
 SELECT coalesce(trib.membership_receiver(e.store, e.incarnation, e.seq), e.account),
-	CASE WHEN e.kind <> trib.kind_no('sale') THEN 'no_sale' WHEN e.account IS NULL THEN 'walk_in_sale' END AS error
+	CASE
+		WHEN e.kind <> trib.kind_no('sale') THEN 'no_sale'
+		WHEN e.account IS NULL THEN 'walk_in_sale'
+		WHEN trib.is_open_order(e.store, e.incarnation, e.seq) THEN 'online_orders_open'
+	END AS error
 FROM trib.store s, trib.entry_at(s.store, @incarnation::int4, @seq::int8) e
 WHERE s.code = @store AND trib.is_booked(e.store, e.incarnation, e.seq)
 
