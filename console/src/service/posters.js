@@ -17,7 +17,8 @@ const isForOrdering = () => route.query.for === 'ordering'
 const urlOf = poster => (isForOrdering() ? poster.order_url : poster.url)
 
 function headlines(canRegister) {
-  if (isForOrdering()) return [t('扫码点单', 'Scan to order'), t('手机下单，到店自取，不用排队', 'Order ahead, and skip the queue')]
+  if (isForOrdering())
+    return [t('扫码点单', 'Scan to order'), t('手机下单，到店自取，不用排队', 'Order ahead, and skip the queue')]
   return [
     canRegister ? t('扫码入会', 'Scan to join') : t('会员请扫码', 'For members'),
     t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card'),

@@ -33,10 +33,7 @@ const facts = r => [
   [t('时间', 'Time'), local(r.at)],
   [t('营业日', 'Business day'), r.business_day],
   [t('门店', 'Store'), storeName(r.store)],
-  [
-    t('收银员', 'Cashier'),
-    [nameIn(r, 'cashier'), r.lane && laneName(r.lane)].filter(Boolean).join(' · '),
-  ],
+  [t('收银员', 'Cashier'), [nameIn(r, 'cashier'), r.lane && laneName(r.lane)].filter(Boolean).join(' · ')],
   [t('取餐', 'Pick-up'), r.pickup_no && `${pickupNumber(r.pickup_no)} · ${local(r.pickup_at)}`],
   [t('授权人', 'Approved by'), nameIn(r, 'approved_by')],
   [t('业绩员工', 'Credited to'), credited(r)],

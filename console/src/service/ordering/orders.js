@@ -13,7 +13,7 @@ import { Choice, StoreChoice } from '../../reports/filters.js'
 import { go } from '../../route.js'
 import { may } from '../../session.js'
 
-const COUNTED = ['placed', 'preparing', 'ready', 'collected', 'cancelled']
+const COUNTED = ['placed', 'preparing', 'ready', 'collected']
 
 const stateName = state => word('online_order_state', state)
 const nameOf = line => said(line.name) || line.name?.zh || line.sku
@@ -32,7 +32,8 @@ function waited(order, now) {
   const since = { unpaid: order.created_at, placed: order.due_at, preparing: order.due_at, ready: order.ready_at }[
     order.state
   ]
-  if (since && Date.parse(since) <= Date.parse(now)) return t(`已等 ${lasting(since, now)}`, `for ${lasting(since, now)}`)
+  if (since && Date.parse(since) <= Date.parse(now))
+    return t(`已等 ${lasting(since, now)}`, `for ${lasting(since, now)}`)
   if (!order.ready_at || order.is_later) return ''
   return t(`用时 ${lasting(order.due_at, order.ready_at)}`, `made in ${lasting(order.due_at, order.ready_at)}`)
 }
@@ -94,7 +95,11 @@ export const OnlineOrders = {
       ${next && html`<${More} show=${more} />`}
     `
     return () =>
-      section(t('订单', 'Orders'), [], html`<${Filters} ...${filters} /><${Part} of=${list}>${{ default: content }}<//>`)
+      section(
+        t('订单', 'Orders'),
+        [],
+        html`<${Filters} ...${filters} /><${Part} of=${list}>${{ default: content }}<//>`,
+      )
   },
 }
 
