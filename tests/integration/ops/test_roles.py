@@ -673,6 +673,16 @@ def _(_case):
     return ["GET crm/survey-scores"]
 
 
+@action("List online orders", "查看线上订单")
+def _(_case):
+    return ["GET crm/orders"]
+
+
+@action("See a member's online orders and preferences", "查看会员的线上订单和消费偏好")
+def _(case):
+    return [f"GET crm/accounts/{case.account}/orders"]
+
+
 @action("List refunds to customers", "查看顾客退款")
 def _(_case):
     return ["GET refunds"]

@@ -27,7 +27,8 @@ FIRST_DAY, SHELF, PAYABLE = datetime.date(2031, 1, 6), 5100, 4345
 RULES = {
     "name": "orders", "account_types": [{"name": "default", "idle_days": 365}],
     "tiers": [{"name": "silver", "reach": {"top_up": 30000}, "days": 365}],
-    "prices": [{"id": "silver", "tiers": ["silver"], "type": "percentage", "value": 5}],
+    "prices": [{"id": "silver", "name": "银卡 9.5 折", "name_en": "Silver: 5% off", "tiers": ["silver"],
+                "type": "percentage", "value": 5}],
     "promotions": [
         {"id": "evening", "type": "percentage", "value": 30, "categories": ["bread"], "stacks": True, "walk_ins": True,
          "when": {"hours": ["19:00", "22:00"]}},
@@ -311,7 +312,9 @@ class OrderCase(OrderingCase, PaymentCase):
         try:
             wait_until(lambda: self.gateways.kept(order.payment) == fen)
         except AssertionError:
-            self.fail(f"the gateway keeps {self.gateways.kept(order.payment)}, not {fen}: {order.text()}")
+            rows = self.chain.sql("SELECT p, r FROM crm.payment p LEFT JOIN crm.refund r ON r.payment = p.number"
+                                  f" WHERE p.number = '{order.payment}'")
+            self.fail(f"the gateway keeps {self.gateways.kept(order.payment)}, not {fen}: {rows}")
 
     def copy(self, order, column="state"):
         """A column of trib-crm's row; or None."""

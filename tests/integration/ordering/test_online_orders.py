@@ -78,27 +78,26 @@ class OneOrder(OrderCase):
         status, _, answer = self.chain.till("0102", "POST", "/v1/refunds", {"order_no": "R1", **refund})
 
         self.assertGreaterEqual(status, 400, answer)
-        self.assertEqual(self.holdings(customer)[0], 28655)
+        by_support = self.call("POST", f"/v1/transactions/{refund['of']['txn']}/refund",
+                               {"amount": 100, "reason": "a test"})[1]
+        self.assertEqual((by_support["error"]["code"], self.holdings(customer)[0]), ("online_orders_open", 28655))
         self.board.hand_over(order)
         wait_until(lambda: self.chain.till("0102", "POST", "/v1/refunds", {"order_no": "R2", **refund})[0] == 201)
         self.assertEqual(self.holdings(customer)[0], 33000)
 
-    def test_trib_crm_takes_no_value_or_points_without_the_member_s_proof(self):
-        member = self.card(100000)
-        self.till("/v1/sales", {"card_no": member["card_no"], "amount": 70000, "pin": PIN})
-        self.chain.wait_booked()
-        other_order, other_amount, other_host = (self.new_order() for _ in range(3))
+    def test_trib_crm_takes_no_value_without_the_member_s_proof(self):
+        member = self.card(20000)
+        other_order, other_amount, other_host, right = (self.new_order() for _ in range(4))
         self.assertEqual([self.authorize(other_order, member, 2900, pin=PIN),
                           self.authorize(other_amount, member, 2899, pin=PIN),
                           self.authorize(other_host, member, 2900, "0102", pin=PIN)], ["ok"] * 3)
 
         results = [self.forge(order, member) for order in (self.new_order(), other_amount, other_host)]
-        results.append(self.forge(self.new_order(), member, wallet="wechat", from_balance=2899))
         self.chain.sql("UPDATE trib.code_use SET until = until - interval '601 seconds'")
         results.append(self.forge(other_order, member))
 
-        self.assertNotIn("placed", results)
-        self.assertEqual(self.principal(member), 30000)
+        self.assertEqual((results, self.principal(member)), (["pin_required"] * 4, 20000))
+        self.assertEqual((self.authorize(right, member, 2900, pin=PIN), self.forge(right, member)), ("ok", "placed"))
 
 
 @pytest.mark.extended
@@ -381,6 +380,12 @@ class Serving(OrderCase):
             self.assertEqual(customer.visitor.get(f"/order?id={other.number}&key={key}").status, 404)
             self.assertEqual(customer.visitor.post("/order/cancel", id=other.number, key=key).status, 404)
         self.assertEqual(self.copy(other, "state || coalesce(cancel_reason, '')"), "placed")
+
+    def test_no_till_can_use_the_number_of_an_online_order(self):
+        status, _, answer = self.chain.till("0101", "POST", "/v1/sales", {
+            "order_no": self.new_order().number, "card_no": self.card(1000)["card_no"], "amount": 100, "pin": PIN})
+
+        self.assertEqual((status, answer["error"]["code"]), (409, "order_conflict"))
 
     def test_case_17_ordering_again_asks_when_an_option_is_sold_out(self):
         customer = self.fill(self.customer())

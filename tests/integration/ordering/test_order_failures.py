@@ -10,8 +10,8 @@ import time
 import pytest
 
 from harness import seeds, wait_until
-from lost_machine import SavedMachine
 from order_case import RULES, SHELF, Checkout, Order, OrderCase
+from saved_machine import SavedMachine
 
 CAKE = 18810
 FAULTS = {"store-0101": ("store.online_order_created", "store.online_order_with_entry", "store.online_order_moved",
@@ -220,8 +220,10 @@ class LostWithTheDatabase(CakeCase):
 
         self.board.wait(order, note="少冰", is_inherited=True)
         self.assertIn("¥51", unused.wait("Order not placed"))
-        wait_until(lambda: self.call("POST", f"/v1/crm/payments/{unused.payment}/void", {"reason": "a test"})[0] < 300
-                   or self.gateways.kept(unused.payment) == 0)
+        wait_until(lambda: self.call("POST", f"/v1/crm/payments/{unused.payment}/void", {"reason": "a test"})[0] < 300)
+        (held,) = wait_until(lambda: self.call("GET", f"/v1/refunds?number={unused.payment}")[1]["items"])
+        decision = {"ids": [held["id"]], "action": "release", "reason": "the bill has no refund"}
+        wait_until(lambda: self.call("POST", "/v1/refunds/decide", decision)[0] < 300)
         self.wait_kept(unused, 0)
         self.assertEqual(self.gateways.kept(order.payment), SHELF)
 

@@ -128,7 +128,7 @@ class Events(OrderCase):
         self.hq(f"accounts/{gone.member['account']}/merge", into=remaining.member["account"])
         self.chain.wait_at_rest()
 
-        self.assertIn("Order placed", self.sign_in(remaining.member).get("/orders").text)
+        self.assertIn("Order placed", remaining.visitor.get("/orders").text)
         self.cancel(order)
         wait_until(lambda: self.holdings(remaining)[:2] == (34000, 0))
 
@@ -138,8 +138,9 @@ class Events(OrderCase):
         self.hq(close, cause="customer", expected_amount=10000 - SHELF, to="cash")
         self.chain.wait_at_rest()
 
-        self.cancel(order)
+        self.board.ask(f"POST online-orders/{order.number}/cancel", {"reason": "asked"})
 
+        order.wait("back on your card")
         self.chain.wait_at_rest()
         self.hq(close, cause="customer", expected_amount=SHELF, to="cash")
 

@@ -6,12 +6,14 @@ import pytest
 
 from harness import wait_until
 from member_page import PIN, Visitor
-from order_case import Checkout, OrderCase
+from order_case import RULES, Checkout, OrderCase
 from ordering_case import Customer
 
 
 @pytest.mark.extended
 class CompromisedCrm(OrderCase):
+    rules = {**RULES, "prices": [], "top_ups": []}
+
     def test_it_takes_no_gift_without_the_member_s_proof(self):
         member = self.card()
         self.till("/v1/sales", {"card_no": member["card_no"], "amount": 70000,

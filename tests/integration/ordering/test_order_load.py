@@ -44,6 +44,7 @@ class Load(OrderCase):
         return TrueTimeChain(stores=STORES, online_wait_ms=8000)
 
     def setUp(self):
+        self.ring()
         is_over = threading.Event()
         self.enterContext(pool := concurrent.futures.ThreadPoolExecutor(1))
         self.addCleanup(is_over.set)

@@ -39,7 +39,7 @@ class InChromium(OrderCase):
             phone.driver.get(f"{self.public}/menu?lang={language}")
             phone.look("menu-again")
             shots = [phone.snap()]
-            phone.driver.get(phone.find(".article a").get_attribute("href"))
+            phone.driver.get(phone.find(".article:has(span.pill) a").get_attribute("href"))
             shots.append(phone.snap())
             phone.driver.back()
             self.ring()

@@ -13,8 +13,8 @@ from approvers import Approvers
 from cards_case import Cards
 from harness import http, wait_until
 from incarnations_case import REASON
-from lost_machine import SavedMachine
 from rows_case import ACCOUNT, NOON, OTHER_ACCOUNT, RowsCase, at
+from saved_machine import SavedMachine
 from trib_backup import result
 
 MEMBERS = ("SELECT account, entered_for, sealed, phone FROM trib.member_change", "SELECT * FROM trib.member_opt_out",
