@@ -207,6 +207,7 @@ components:
       minLength: 26
       maxLength: 26
       pattern: ^OD[0-9A-F]*$
+      examples: [OD78FDF054892E99DBA4DDFE1E]
       x-hint: [须为线上订单的单号, must be the number of an online order]
     OrderQuoteReport:
       type: object
