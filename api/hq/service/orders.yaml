@@ -167,8 +167,60 @@ x-crm-paths:
                     extra_min: {type: integer, minimum: 0, maximum: 120}
                     can_ring: {type: boolean}
                   additionalProperties: false
-                quotes: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/OrderQuoteReport'}}
-                orders: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/OrderReport'}}
+                quotes:
+                  type: array
+                  maxItems: 200
+                  items:
+                    type: object
+                    required: [quote]
+                    properties:
+                      quote: {type: integer, minimum: 0, format: int64}
+                      why: {type: string, minLength: 1, maxLength: 31}
+                      sku: {type: string, minLength: 1, maxLength: 64}
+                      pickup_ms: {type: integer, minimum: 0, maximum: 4102444800000}
+                      list_amount: {type: integer, minimum: 0, maximum: 9999999999}
+                      payable: {type: integer, minimum: 0, maximum: 9999999999}
+                      points_used: {type: integer, minimum: 0, maximum: 9999999999}
+                      paid_by_points: {type: integer, minimum: 0, maximum: 9999999999}
+                      points_earned: {type: integer, minimum: 0, maximum: 9999999999}
+                      discounts:
+                        type: array
+                        maxItems: 8
+                        items:
+                          type: object
+                          required: [rule, amount]
+                          properties:
+                            rule: {type: string, minLength: 1, maxLength: 64}
+                            amount: {type: integer, minimum: 0, maximum: 9999999999}
+                          additionalProperties: false
+                    additionalProperties: false
+                orders:
+                  type: array
+                  maxItems: 100
+                  items:
+                    type: object
+                    required: [number, state, version, payable]
+                    properties:
+                      number: {$ref: '#/components/schemas/OnlineOrderNumber'}
+                      state:
+                        type: string
+                        enum: [unpaid, placed, preparing, ready, collected, uncollected, cancelled, closed]
+                      version: {type: integer, minimum: 1, format: int32}
+                      reason: {type: string, minLength: 1, maxLength: 31}
+                      txn: {type: string, minLength: 1, maxLength: 64}
+                      pickup_no: {type: integer, minimum: 1, format: int32}
+                      shelf: {type: integer, minimum: 0, maximum: 9999999999}
+                      payable: {type: integer, minimum: 0, maximum: 9999999999}
+                      refunded: {type: integer, minimum: 0, maximum: 9999999999}
+                      points_used: {type: integer, minimum: 0, maximum: 9999999999}
+                      points_earned: {type: integer, minimum: 0, maximum: 9999999999}
+                      pickup_ms: {type: integer, minimum: 0, format: int64}
+                      due_ms: {type: integer, minimum: 0, format: int64}
+                      sold_ms: {type: integer, minimum: 0, format: int64}
+                      started_ms: {type: integer, minimum: 0, format: int64}
+                      ready_ms: {type: integer, minimum: 0, format: int64}
+                      ended_ms: {type: integer, minimum: 0, format: int64}
+                    additionalProperties: false
               additionalProperties: false
       responses: {'200': {description: '`requests` and `has_more`.'}}
 
@@ -209,49 +261,3 @@ components:
       pattern: ^OD[0-9A-F]*$
       examples: [OD78FDF054892E99DBA4DDFE1E]
       x-hint: [须为线上订单的单号, must be the number of an online order]
-    OrderQuoteReport:
-      type: object
-      required: [quote]
-      properties:
-        quote: {type: integer, minimum: 0, format: int64}
-        why: {type: string, minLength: 1, maxLength: 31}
-        sku: {type: string, minLength: 1, maxLength: 64}
-        pickup_ms: {type: integer, minimum: 0, maximum: 4102444800000}
-        list_amount: {type: integer, minimum: 0, maximum: 9999999999}
-        payable: {type: integer, minimum: 0, maximum: 9999999999}
-        points_used: {type: integer, minimum: 0, maximum: 9999999999}
-        paid_by_points: {type: integer, minimum: 0, maximum: 9999999999}
-        points_earned: {type: integer, minimum: 0, maximum: 9999999999}
-        discounts:
-          type: array
-          maxItems: 8
-          items:
-            type: object
-            required: [rule, amount]
-            properties:
-              rule: {type: string, minLength: 1, maxLength: 64}
-              amount: {type: integer, minimum: 0, maximum: 9999999999}
-            additionalProperties: false
-      additionalProperties: false
-    OrderReport:
-      type: object
-      required: [number, state, version, payable]
-      properties:
-        number: {$ref: '#/components/schemas/OnlineOrderNumber'}
-        state: {type: string, enum: [unpaid, placed, preparing, ready, collected, uncollected, cancelled, closed]}
-        version: {type: integer, minimum: 1, format: int32}
-        reason: {type: string, minLength: 1, maxLength: 31}
-        txn: {type: string, minLength: 1, maxLength: 64}
-        pickup_no: {type: integer, minimum: 1, format: int32}
-        shelf: {type: integer, minimum: 0, maximum: 9999999999}
-        payable: {type: integer, minimum: 0, maximum: 9999999999}
-        refunded: {type: integer, minimum: 0, maximum: 9999999999}
-        points_used: {type: integer, minimum: 0, maximum: 9999999999}
-        points_earned: {type: integer, minimum: 0, maximum: 9999999999}
-        pickup_ms: {type: integer, minimum: 0, format: int64}
-        due_ms: {type: integer, minimum: 0, format: int64}
-        sold_ms: {type: integer, minimum: 0, format: int64}
-        started_ms: {type: integer, minimum: 0, format: int64}
-        ready_ms: {type: integer, minimum: 0, format: int64}
-        ended_ms: {type: integer, minimum: 0, format: int64}
-      additionalProperties: false
