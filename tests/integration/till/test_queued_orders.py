@@ -371,7 +371,7 @@ class Queue(QueueCase):
 
         self.chain.start(self.host)
         # Otherwise the damaged incarnation may send the order itself, and meet the planted grant.
-        wait_until(lambda: "journal_damaged" in pathlib.Path(self.chain.log(self.host["name"])).read_text("utf-8"))
+        wait_until(lambda: "page_damaged" in pathlib.Path(self.chain.log(self.host["name"])).read_text("utf-8"))
         self.chain.heal(self.host)
 
         wait_until(lambda: (self.chain.health(self.host) or {}).get("history") == "complete", 300, every=0.1)
