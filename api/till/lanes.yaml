@@ -190,7 +190,7 @@ paths:
           in: path
           required: true
           description: The lane's number.
-          schema: {$ref: '#/components/schemas/Lane'}
+          schema: {type: integer, minimum: 1, maximum: 9999}
           example: 3
       requestBody:
         required: false
@@ -258,7 +258,7 @@ components:
       type: object
       required: [lane]
       properties:
-        lane: {$ref: '#/components/schemas/Lane'}
+        lane: {type: integer, minimum: 1, maximum: 9999}
         label:
           type: string
           minLength: 1

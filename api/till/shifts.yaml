@@ -37,7 +37,11 @@ paths:
                 shift:
                   $ref: '#/components/schemas/Txn'
                   description: The shift that is meant. If another one is open, the answer is `shift_closed`.
-                lane: {$ref: '#/components/schemas/Lane', description: Only to close or recount another lane's shift.}
+                lane:
+                  type: integer
+                  minimum: 1
+                  maximum: 9999
+                  description: Only to close or recount another lane's shift.
                 approval: {$ref: '#/components/schemas/Approval'}
               additionalProperties: false
             examples:
