@@ -24,7 +24,7 @@ class Cart(OrderingCase):
         page = guest.add("Croissant")
 
         self.assertEqual(guest.cart(), ("¥51", 3))
-        self.assertRegex(page.text, "West Lake 0101 Ready in about 10 min .* Egg tart ¥6.5 .* Order Coupons Orders")
+        self.assertRegex(page.text, "West Lake 0101 Not taking orders now.* Egg tart ¥6.50 .* Order Coupons Orders")
         self.assertNotRegex(guest.menu().text, "House coffee|For points")
 
     def test_case_16_bad_input_is_refused_and_keeps_the_cart(self):
@@ -115,7 +115,7 @@ class Menus(OrderingCase):
 
         early.add("Birthday cake")
         self.change_store("0102", "settings", hours=NEVER)
-        self.addCleanup(wait_until, lambda: "Ready in" in late.menu().text)
+        self.addCleanup(wait_until, lambda: "Closed now" not in late.menu().text)
         self.addCleanup(self.change_store, "0102", "settings", hours=ALWAYS)
 
         self.assertIn("needs 24 hours’ notice", early.menu().text)
