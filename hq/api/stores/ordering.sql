@@ -19,8 +19,12 @@ LIMIT @limit::int4
 WITH judged AS (
 	SELECT s.store, CASE
 		WHEN s.state = 'closed' THEN 'store_closed'
-		WHEN @is_on::bool AND NOT s.takes_orders
-			THEN 'ordering_without_' || nullif((trib.ordering_needs(s))[1], 'merchant')
+		WHEN @is_on::bool AND NOT s.takes_orders THEN CASE (trib.ordering_needs(s))[1]
+			WHEN 'host' THEN 'ordering_without_host'
+			WHEN 'hours' THEN 'ordering_without_hours'
+			WHEN 'articles' THEN 'ordering_without_articles'
+			WHEN 'staff' THEN 'ordering_without_staff'
+		END
 	END AS error
 	FROM trib.store s
 	WHERE s.code = @store AND s.store > 0 AND s.code <> 'ONLINE'
