@@ -98,8 +98,12 @@ int journal_put_online_order(struct journal *j, const struct online_order *o, co
 
 int journal_forget_online_orders(struct journal *j, int64_t now_ms)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ONLINE_ORDER_FORGET);
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ONLINE_ORDER_ANY_ENDED);
 
+	if (!journal_row(j, st)) /* a store without online orders commits nothing for them */
+		return 0;
+	journal_reset(st);
+	st = journal_statement(j, JOURNAL_ONLINE_ORDER_FORGET);
 	journal_bind_int(st, 1, now_ms - SOLD_KEPT_MS);
 	journal_bind_int(st, 2, CLOSED_KEPT);
 	return journal_write(j, st);
