@@ -148,7 +148,6 @@ const Prepaid = ({ data: { prepaid, period } }) => html`<section class="card pre
   <${DataTable}
     id=${row => row.store}
     rows=${prepaid}
-    file=${'prepaid-' + period}
     columns=${[
       storeColumn(row => row.store),
       { title: t('预收金额', 'Amount'), kind: 'money', total: true, value: row => row.amount },
