@@ -222,10 +222,12 @@ class Sample(unittest.TestCase):
     def test_a_store_has_set_a_day_price_and_a_local_article(self):
         wait_until(lambda: self.chain.tribctl("report", "staff")["unsummed_count"] == 0, what="the reports' sums")
 
-        sold, = self.chain.tribctl("report", "loss-prevention")["day_prices"]["items"]
+        sold = self.chain.tribctl("report", "loss-prevention")["day_prices"]["items"]
         local, = http(f"{self.chain.hq()['url']}/v1/local-articles", "GET", self.chain.hq()["token"])[2]["items"]
 
-        self.assertEqual((sold["difference"], sold["set_by"], local["price"]), (-1400, "1", 550))
+        self.assertEqual([(row["price"], row["difference"], row["set_by"]) for row in sold],
+                         [(6800, -1400, "1"), (550, 0, "1")])
+        self.assertEqual(local["price"], 550)
 
     def test_one_heading_has_one_amount_in_all_reports_and_exports(self):
         """The days end yesterday, because the stores keep selling. Each figure has all stores and all those days."""
