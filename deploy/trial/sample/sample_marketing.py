@@ -131,8 +131,9 @@ class Marketing:
             self.staff.run(AUTHOR, "brand", "set", option, "FILE", file=text.encode())
         for store in company.STORES:
             city, number = tr(*company.REGIONS[store.region]), int(store.code)
+            hours = "00:00-24:00" if store is company.STORES[0] else "07:00-22:00"  # a visitor can order at any hour
             self.staff.run(APPROVER, "store", "set", store.code, "--address",
-                           tr(f"{number} Sample Road", f"示范路 {number} 号"), "--city", city, "--hours", "07:00-22:00",
+                           tr(f"{number} Sample Road", f"示范路 {number} 号"), "--city", city, "--hours", hours,
                            reason=("For the posters", "用于门店海报"))
         self.staff.start_ordering()
 

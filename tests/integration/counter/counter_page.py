@@ -146,14 +146,15 @@ class CounterPage(Browser):
                 self.cdp("Input.dispatchTouchEvent", type=kind, touchPoints=points, timestamp=self.now)
         wait_until(lambda: self.js("return taps"), what="the tap's click")
 
-    def pair(self, code, pin):
-        """With a manager's code. The lane then has an open shift."""
+    def pair(self, code, pin, with_shift=True):
+        """With a manager's code."""
         self.press(code, "Enter")
         for label in ("New PIN (6 digits)", "New PIN again"):
             self.see(label)
             self.press(pin, "Enter")
         self.wait_for(".frame")
-        self.open_shift()
+        if with_shift:
+            self.open_shift()
 
     def open_shift(self):
         """Without the screen, and with an empty drawer. Nothing happens if the lane has an open shift."""
@@ -162,6 +163,15 @@ class CounterPage(Browser):
               session.value.shift ??
                 api.call('POST', '/shifts', { action: 'open', amount: 0 }, { key: api.randomId() }).then(noteShift))
               .then(() => done())""")
+
+    def count_tones(self):
+        """Count the tones that the page plays from now on. One ring has four."""
+        self.js("""const { start } = OscillatorNode.prototype
+            window.tones = 0
+            OscillatorNode.prototype.start = function (at) { tones++; start.call(this, at) }""")
+
+    def tones(self):
+        return self.js("return tones")
 
     def lose(self, call, kind, times=1):
         self.js("network.hits = 0; network.fault = arguments[0]", {"call": call, "kind": kind, "times": times})

@@ -20,8 +20,11 @@ import card_leaks
 import sheets
 from balances_reference import assert_balances
 from clock_host import HAS_FAKETIME
+from console_case import open_browser
+from counter_page import DESKTOP, CounterPage
 from harness import BUILD, TOP, cluster, http, processes_of, scratch_dir, wait_until
 from member_page import Visitor
+from page_browser import Phone
 from page_figures import differences, read_figures
 
 import sample
@@ -180,6 +183,34 @@ class Sample(unittest.TestCase):
         self.assertRegex(page.text + visitor.get("/coupons").text, "Balance .* Packages .* Memberships")
         self.assertEqual([(t["kind"], t["state"]) for t in self.chain.tribctl("ticket", "list")],
                          [("complaint", "open")])
+
+    def test_a_visitor_orders_and_the_counter_rings(self):
+        """These are the guide's steps, with the addresses and the code that `up` has printed."""
+        counter, phone = (open_browser(self.chain, self.addCleanup, make, False) for make in (CounterPage, Phone))
+        url, code = re.search(r"counter: (\S+)/ .* is (\w+)", self.said).groups()
+        counter.resize(DESKTOP)
+        counter.open(url)
+        counter.pair(code, "271930", with_shift=False)
+        counter.click(None, "nav a[href='#/board']")
+        counter.see("Bell on")
+        counter.count_tones()
+
+        phone.begin(re.search(r"member's page: (\S+) ", self.said)[1], "en")
+        phone.follow("/menu")
+        phone.follow("/menu?store=0101")
+        phone.find(".article button").click()
+        wait_until(lambda: "1 in your bag" in phone.text)
+        phone.follow("/checkout")
+        phone.click(phone.find(".bar button"))
+        wait_until(lambda: "Test gateway" in phone.driver.page_source, what="the wallet")
+        phone.click(phone.find("button"))
+
+        wait_until(lambda: "W001" in phone.text)
+        counter.see("W001", ".online-order")
+        wait_until(lambda: counter.tones() > 0)
+        for button in ("Start", "Ready", "Collected"):
+            counter.click(button, ".online-order button")
+        wait_until(lambda: "Collected" in phone.text)
 
     def test_there_is_a_subscription_in_each_state(self):
         self.assertEqual(sorted((s["state"], s["method"]) for s in self.chain.tribctl("renewal", "list")), [
