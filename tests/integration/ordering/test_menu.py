@@ -24,6 +24,7 @@ class Cart(OrderingCase):
         page = guest.add("Croissant")
 
         self.assertEqual(guest.cart(), ("¥51", 3))
+        self.assertEqual(guest.visitor.get("/").link("Order"), "/menu")
         self.assertRegex(page.text, "West Lake 0101 Not taking orders now.* Egg tart ¥6.50 .* Order Coupons Orders")
         self.assertNotRegex(guest.menu().text, "House coffee|For points")
 

@@ -70,8 +70,10 @@ static void load_anonymous(struct page_request *r)
 
 	if (anonymous.read_s != now_s) {
 		anonymous.read_s = now_s;
-		page_query(r, "SELECT crm.visitor_promises(NULL, $1)", 1,
-			   (const char *const[]){ r->now }, on_loaded);
+		page_query(r,
+			   "SELECT crm.visitor_promises(NULL, $1)"
+			   " || jsonb_build_object('has_ordering', book.has_ordering())",
+			   1, (const char *const[]){ r->now }, on_loaded);
 		return;
 	}
 	r->promises = json_incref(anonymous.promises);

@@ -59,6 +59,9 @@ static void show_number(struct page_request *r)
 		   "type=tel required maxlength=20 autocomplete=tel-national");
 	html_end_form(r, tr(r, "获取验证码", "Send me a code"));
 	html(r, "</section><section class=list>");
+	if (json_is_true(json_object_get(r->promises, "has_ordering")))
+		html_link_row(r, "/menu", ICON_CUP, tr(r, "点单", "Order"),
+			      tr(r, "无需登录", "Without signing in"));
 	html_link_row(r, "/stores", ICON_LOCATION,
 		      tr(r, "门店与营业时间", "Stores and opening hours"), NULL);
 	html_link_row(r, "/help", ICON_CHAT, tr(r, "无法登录？", "Cannot sign in?"), NULL);
