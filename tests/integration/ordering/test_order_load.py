@@ -12,6 +12,7 @@ import time
 
 import pytest
 
+import database
 from harness import wait_until
 from order_case import Checkout, OrderCase, OrderChain
 from ordering_case import CATALOG
@@ -97,7 +98,8 @@ class Load(OrderCase):
                     board.expect(200, f"POST online-orders/{number}/{act}", {})
         self.chain.wait_at_rest(with_reports=True)
         time.sleep(11)  # an idle session reports its changes to autovacuum after 10 seconds
-        self.chain.sql("VACUUM ANALYZE")
+        for name, command in itertools.product(("template1", "postgres", "tributary"), ("ANALYZE", "VACUUM")):
+            database.query(f"{self.chain.hq()['postgres']} dbname={name}", command)  # or autovacuum's work would count
         time.sleep(20)  # each page that the idle chain writes gets its full image
         first = position()
         time.sleep(SECONDS)
