@@ -304,8 +304,12 @@ class OrderCase(OrderingCase, PaymentCase):
         """Follow the link to the gateway. The order gets the number of its `payment`."""
         link = html.unescape(re.search('href="([^"]*)">Pay now', order.page.html)[1])
         urllib.request.urlopen(link).close()
-        order.payment = next(number for number, known in self.gateways.orders.copy().items()
-                             if known["attachment"] == order.number)
+        order.payment = self.payment_of(order)
+
+    def payment_of(self, order):
+        """The number of its order at the gateway."""
+        return next(number for number, known in self.gateways.orders.copy().items()
+                    if known["attachment"] == order.number)
 
     def wait_kept(self, order, fen):
         """Wait until the payer has paid so much, and not got it back."""

@@ -142,6 +142,22 @@ class Paying(OrderCase):
                 self.assertEqual(self.gateways.kept(order.payment), 0)
                 self.assertIn("Order cancelled", order.visitor.get("/orders").text)
 
+    def test_inside_wechat_a_guest_pays_the_sub_merchant_without_leaving_it(self):
+        customer = self.fill(self.customer(store="0201"))
+        customer.visitor.headers["User-Agent"] = "Mozilla/5.0 MicroMessenger/8.0"
+        self.authorize_in_wechat(customer.visitor, "/checkout")
+        checkout = self.checkout(customer)
+
+        order = Order(customer.visitor, checkout.send())
+
+        self.assertNotIn("Alipay", checkout.page.text)
+        self.assertRegex(order.page.html, '<script src="/page.js.*id=pay class=button data-arguments="[^"]*paySign')
+        order.payment = self.payment_of(order)
+        known = self.gateways.orders[order.payment]
+        self.assertEqual((known["merchant"], known["payer"]["sp_openid"][:2]), (SUB_MERCHANTS["wechat"], "o-"))
+        self.pay(order.payment)
+        order.wait("Order placed")
+
     def test_case_04_a_payment_without_a_callback_or_a_return_is_found_by_a_query(self):
         order = self.place(self.fill(self.customer()))
 

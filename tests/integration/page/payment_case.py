@@ -1,6 +1,7 @@
 """What the tests of online payments share: a chain whose trib-crm uses the test gateways, which have its clock."""
 
 import html
+import http.client
 import json
 import pathlib
 import re
@@ -50,6 +51,13 @@ class PaymentCase(PageCase):
     @classmethod
     def wait_online(cls):
         wait_until(lambda: cls.chain.health(cls.online)["hq"] == "online", what="ONLINE reaches HQ, which")
+
+    def authorize_in_wechat(self, visitor, path):
+        """Open the page, which sends the visitor to WeChat for their openid, and return."""
+        wechat = http.client.HTTPConnection(self.providers.url.removeprefix("http://"))
+        self.addCleanup(wechat.close)
+        wechat.request("GET", visitor.get(path).headers["Location"].partition("#")[0])
+        visitor.get(wechat.getresponse().headers["Location"].removeprefix(self.public))
 
     def set_time(self, hour, minute=0):
         super().set_time(hour, minute)

@@ -5,7 +5,6 @@ import base64
 import concurrent.futures
 import contextlib
 import html
-import http.client
 import json
 import pathlib
 import re
@@ -121,10 +120,7 @@ class Payments(PaymentCase):
     def test_inside_wechat_the_page_gets_the_openid_and_signs_the_jsapi_call(self):
         _, visitor = self.visit()
         visitor.headers["User-Agent"] = "Mozilla/5.0 MicroMessenger/8.0"
-        authorize = http.client.HTTPConnection(self.providers.url.removeprefix("http://"))
-        self.addCleanup(authorize.close)
-        authorize.request("GET", visitor.get("/top-up").headers["Location"].partition("#")[0])
-        visitor.get(authorize.getresponse().headers["Location"].removeprefix(self.public))
+        self.authorize_in_wechat(visitor, "/top-up")
 
         quote = visitor.post("/top-up", amount="10")
         page = visitor.post("/pay", amount="10", gateway="wechat")
