@@ -15,10 +15,14 @@ from page_browser import Phone
 from receipt_printer import Printer
 
 PHONE, TABLET = (390, 800), (1024, 768)
-# Counts the tones that the page plays. One ring has four.
-TONES = """const { start } = OscillatorNode.prototype
-window.tones = 0
-OscillatorNode.prototype.start = function (at) { tones++; start.call(this, at) }"""
+# Steps the page's clock, and counts its polls of the bell from then on.
+STEP = """const [now, send] = [performance.now.bind(performance), window.plainFetch ??= fetch]
+performance.now = () => now() + arguments[0]
+window.bells = 0
+window.fetch = (url, ...rest) => (bells += String(url).includes('/bell'), send(url, ...rest))"""
+# The headless browser has no screen to keep on.
+WAKE_LOCKS = """window.wakeLocks = []
+navigator.wakeLock.request = async kind => (wakeLocks.push(kind), null)"""
 
 
 @pytest.mark.extended
@@ -38,7 +42,7 @@ class BoardInChromium(OrderCase):
         page.open(cls.chain.store("0101")["url"])
         page.press(manager.expect(201, "POST lanes/pair", {})["code"], "Enter")
         cls.sign_in_cashier()
-        page.js(TONES)
+        page.count_tones()
 
     @classmethod
     def sign_in_cashier(cls):
@@ -91,8 +95,7 @@ class BoardInChromium(OrderCase):
         order = Order(customer.visitor, page)
         if who == "guest":
             self.look_at_order(order, "order-unpaid")
-            self.pay(next(number for number, known in self.gateways.orders.copy().items()
-                          if known["attachment"] == order.number))
+            self.pay(self.payment_of(order))
         order.wait("Pick-up number")
         return order
 
@@ -103,14 +106,14 @@ class BoardInChromium(OrderCase):
     def test_a_guest_and_a_member_order_and_a_cashier_serves_them(self):
         page = self.page
         for language, who in ((language, who) for language in ("zh", "en") for who in ("guest", "member")):
-            tones = page.js("return tones")
+            tones = page.tones()
 
             order = self.order_on_phone(language, who)
 
             number = self.pickup_no(order)
             self.assertIn(number, self.look_at_order(order, f"order-placed-{who}"))
             page.see("1", "nav .badge")
-            self.assertGreater(page.js("return tones"), tones)
+            self.assertGreater(page.tones(), tones)
             self.press("Start", number)
             self.press("Ready", number)
             order.wait("Ready to collect")
@@ -208,15 +211,63 @@ class BoardInChromium(OrderCase):
         page = self.page
         page.click("Lock")
         page.wait_for(".gate")
-        tones = page.js("return tones")
+        tones = page.tones()
 
         order = self.placed(self.fill(self.customer()))
 
         page.see("Online orders to start: 1")
-        self.assertGreater(page.js("return tones"), tones)
+        self.assertGreater(page.tones(), tones)
         page.look("board-locked")
         self.sign_in_cashier()
         self.board.hand_over(order)
+
+    def test_the_bell_repeats_until_the_order_is_started(self):
+        page, order = self.page, self.placed(self.fill(self.customer()))
+        page.see(self.pickup_no(order), ".list-due")
+
+        def rings_after(seconds):
+            """Step the page's clock, and let it handle two more answers about the bell."""
+            tones = page.tones()
+            page.js(STEP, 1000 * seconds)
+            page.wait_for_answer("return bells >= 3")
+            return (page.tones() - tones) // 4
+
+        rings = [rings_after(20), rings_after(20)]
+        self.press("Start", self.pickup_no(order))
+        page.see(self.pickup_no(order), ".list-preparing")
+        rings_after(0)
+
+        self.assertEqual((min(rings) > 0, rings_after(20)), (True, 0))
+        self.board.act(order, "cancel", reason="asked")
+
+    def test_after_a_reload_the_counter_keeps_the_screen_on_and_asks_for_a_tap(self):
+        page = self.page
+        script = page.cdp("Page.addScriptToEvaluateOnNewDocument", source=WAKE_LOCKS)
+        self.addCleanup(page.count_tones)
+
+        page.reload()
+
+        page.cdp("Page.removeScriptToEvaluateOnNewDocument", **script)
+        page.see("The bell is silent")
+        self.assertEqual(page.js("return wakeLocks"), ["screen"])
+        page.click("Tap to turn it on")
+        page.see("Bell on")
+        self.assertIn("AudioContext was not allowed to start", page.errors()[0])
+        self.assertNotIn("The bell is silent", page.text())
+
+    def test_a_member_s_card_finds_their_order(self):
+        page, member, other = self.page, self.silver(), self.member_with()
+        orders = [self.placed(self.fill(self.customer())), self.placed(self.fill(member), at=self.slot("15:00"))]
+        page.see("Later 1")
+
+        page.scan(other.member["card_no"])
+        page.see("This member has no open online order")
+        page.scan(member.member["card_no"])
+
+        page.see(self.pickup_no(orders[1]), ".list-later .found")
+        page.click("Now 1")
+        for order in orders:
+            self.board.act(order, "cancel", reason="asked")
 
     def test_two_lanes_that_start_at_once_print_at_most_one_slip(self):
         page, printer = self.page, Printer(is_usual=True)
