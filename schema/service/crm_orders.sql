@@ -306,9 +306,8 @@ $$;
 -- ---- the books ----
 
 -- Returns the booked entries of these ranges that sell or cancel an online order. A sale has its Pickup (31):
--- at_ms (1),
--- no (3), due_ms (4) and is_later (5). Its lines (3) have sku (1), qty_milli (3), amount (4) and is_option (46). Each
--- OFFSET 0 keeps the lookup by index, and the slow parsing for the end.
+-- at_ms (1), no (3), due_ms (4) and is_later (5). Its lines (3) have sku (1), qty_milli (3), amount (4) and
+-- is_option (46). Each OFFSET 0 keeps the lookup by index, and the slow parsing for the end.
 CREATE OR REPLACE FUNCTION book.online_order_entries(ranges crm.range[])
 RETURNS TABLE (is_cancel boolean, sold jsonb)
 LANGUAGE plpgsql STABLE SECURITY DEFINER

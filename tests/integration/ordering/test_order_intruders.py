@@ -1,12 +1,13 @@
 """What a flood of the page, and a compromised trib-crm, can do with online orders. threat-model.md has the bounds."""
 
 import concurrent.futures
+import pathlib
 
 import pytest
 
-from harness import wait_until
+from harness import http, wait_until
 from member_page import PIN, Visitor
-from order_case import RULES, Checkout, OrderCase
+from order_case import RULES, SHELF, Checkout, OrderCase
 from ordering_case import Customer
 
 
@@ -55,6 +56,49 @@ class CompromisedCrm(OrderCase):
             {"lines": [{"sku": "BAG", "qty": -1}]}, {"lines": [{"sku": "HOUSE", "qty": 1}], "payable": 300},
             {"lines": [{"sku": sku, "qty": 1} for sku in ("LATTE", "M", "HOT", "ICED")], "payable": 2400},
             {"bags": 18})], ["payable_changed", "malformed", "malformed", "sold_out", "options", "too_large"])
+
+
+@pytest.mark.extended
+class StolenHost(OrderCase):
+    """The test speaks for the host, as HQ passes its questions on."""
+
+    def answer_quote(self, load, **result):
+        """Returns what load() does, whose quote gets this result."""
+        def ask(*quotes):
+            question = {**self.host_ids(), "quotes": quotes, "orders": [],
+                        "status": {"is_paused": False, "extra_min": 0, "can_ring": True}}
+            return http(f"{crm['url']}/v1/order-questions", "POST", key, question)[2]["requests"]
+
+        crm = self.chain.crm()
+        key = pathlib.Path(crm["data"], "hq.token").read_text("ascii")[64:128]
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            loading = pool.submit(load)
+            ask({"quote": wait_until(lambda: [r["quote"] for r in ask() if r["do"] == "quote"])[0], **result})
+        return loading.result()
+
+    def test_it_gets_no_authorisation_for_more_than_the_page_has_shown(self):
+        customer = self.fill(self.silver())
+        quote = {"payable": SHELF, "paid_by_points": 20000}
+
+        with self.chain.offline(self.chain.store("0101")):
+            checkout = self.answer_quote(lambda: Checkout(customer.visitor), **quote)
+            self.answer_quote(checkout.send, **quote)
+
+        self.assertEqual(self.chain.sql("SELECT amount FROM trib.code_use"), [[str(SHELF)]])
+
+    def test_a_sku_that_is_no_text_does_not_stop_the_follower(self):
+        order = self.placed(self.fill(self.customer()))
+        its = f"store = {self.host_ids()['node']} AND '{order.number}' = ANY (order_no)"
+
+        (row,) = self.chain.sql(f"""BEGIN; SET LOCAL session_replication_role = replica;
+            UPDATE trib.journal SET bytes = ARRAY(
+                SELECT decode(replace(encode(b, 'escape'), 'CROISSANT', '\\377ROISSANT'), 'escape') FROM unnest(bytes) b
+            ) WHERE {its};
+            SELECT jsonb_array_length(sold->'lines') FROM trib.journal j, book.online_order_entries(
+                ARRAY[(store, incarnation, first_seq, last_seq)::crm.range]) WHERE {its};
+            ROLLBACK""")
+
+        self.assertEqual(row, ["5"])
 
 
 @pytest.mark.extended
