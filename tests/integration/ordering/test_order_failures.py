@@ -13,7 +13,7 @@ from harness import seeds, wait_until
 from order_case import RULES, SHELF, Checkout, Order, OrderCase
 from saved_machine import SavedMachine
 
-CAKE = 18810
+CAKE, ORDERS = 18810, int(os.environ.get("TRIB_TEST_ORDERS", "0"))
 FAULTS = {"store-0101": ("store.online_order_created", "store.online_order_with_entry", "store.online_order_moved",
                          "store.online_orders_answered", "store.after_commit", "store.payment_answered"),
           "hq": ("hq.orders_answered", "hq.payment_answered", "hq.after_commit"),
@@ -230,6 +230,7 @@ class LostWithTheDatabase(CakeCase):
 
 @pytest.mark.extended
 @pytest.mark.seeded
+@pytest.mark.timeout(600 + ORDERS // 2)
 class Kills(OrderCase):
     """TRIB_TEST_ORDERS sets how many orders are tried in all. Each is an egg tart, which costs all members 6.50."""
 
@@ -283,7 +284,7 @@ class Kills(OrderCase):
 
     def test_case_19_no_kill_loses_or_repeats_money_or_an_order(self):
         rng, points = random.Random(seeds()[0]), [(name, point) for name, its in FAULTS.items() for point in its]
-        share = int(os.environ.get("TRIB_TEST_ORDERS", "0")) // len(points)
+        share = -(-ORDERS // len(points))
         members = [self.card(500000) for _ in range(4 + share // 8)]  # each has at most 100 orders a day
         customers = [self.customer(member) for member in members]
         for customer in customers:
