@@ -32,22 +32,25 @@ END
 $$;
 
 CREATE TEMP TABLE reader ON COMMIT DROP AS
-	SELECT r.oid, r.rolname AS name, count(*) OVER () AS n
+	SELECT r.oid, r.rolname AS name, is_crm, count(*) FILTER (WHERE NOT is_crm) OVER () AS n
 	FROM pg_roles r JOIN pg_roles report ON report.rolname = 'tributary_report'
+	CROSS JOIN coalesce(pg_has_role(r.oid, to_regrole('tributary_crm')::oid, 'MEMBER'), false) is_crm
 	WHERE r.rolcanlogin AND NOT r.rolsuper AND pg_has_role(r.oid, report.oid, 'MEMBER')
 		AND NOT has_table_privilege(r.oid, 'trib.journal', 'INSERT');
 
--- All these logins together get at most half of the connections. What is stricter already stays.
+-- The logins for reports together get at most half of the connections. What is stricter already stays.
+-- trib-crm reads like them, but needs 14 connections. Its limit has room for a second instance.
 DO $$
 DECLARE
 	l record;
 	most integer;
 BEGIN
-	FOR l IN SELECT x.name, x.n, r.rolconnlimit, EXISTS (SELECT 1 FROM pg_db_role_setting s,
+	FOR l IN SELECT x.name, x.is_crm, x.n, r.rolconnlimit, EXISTS (SELECT 1 FROM pg_db_role_setting s,
 			unnest(s.setconfig) v WHERE s.setrole = x.oid AND v LIKE 'temp_file_limit=%') AS has_limit
 		FROM reader x JOIN pg_roles r USING (oid)
 	LOOP
-		most := greatest(1, least(8, current_setting('max_connections')::integer / 2 / l.n));
+		most := CASE WHEN l.is_crm THEN 32
+			ELSE greatest(1, least(8, current_setting('max_connections')::integer / 2 / l.n)) END;
 		IF l.rolconnlimit NOT BETWEEN 0 AND most THEN
 			EXECUTE format('ALTER ROLE %I CONNECTION LIMIT %s', l.name, most);
 		END IF;

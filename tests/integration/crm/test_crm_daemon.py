@@ -107,6 +107,15 @@ class Daemon(HqCase):
         wait_until(lambda: self.chain.sql(active) != before)
         wait_until(lambda: self.ask("boss", "GET crm/status")[0] == 200)
 
+    def test_a_protected_database_admits_all_connections_of_two_instances(self):
+        """With failover, each has one more than here."""
+        (login,) = self.chain.tribctl("db", "protect", "--postgres", self.chain.hq()["postgres"])
+
+        (used,) = self.chain.sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'crm_login'")[0]
+
+        self.assertEqual(login["login"], "crm_login")
+        self.assertLessEqual(2 * (int(used) + 1), int(login["connections_max"]))
+
     def test_a_code_needs_approval_and_works_once_and_only_for_trib_crm(self):
         self.assertEqual(self.ask_and_approve("boss", "POST crm/enroll", WHY)[0], 202)
         code = self.expect(200, "boss", "POST crm/enroll", WHY)["code"]
