@@ -15,7 +15,7 @@ import urllib.request
 
 from counter_case import MANAGER_PIN, WHY, CounterChain, Device
 from harness import wait_until
-from member_page import PIN
+from member_page import PIN, Visitor
 from merchants import collect_in_stores
 from message_case import ZONE, MessageChain, as_uuid
 from ordering_case import CATALOG, OrderingCase
@@ -235,6 +235,9 @@ class OrderCase(OrderingCase, PaymentCase):
         for store, board in self.boards.items():  # a host follows a step of its clock when its relay confirms it
             if self.chain.is_online(self.chain.store(store)):
                 wait_until(lambda b=board: b.expect(200, "GET board")["now_ms"] >= then_ms)
+        if seconds > 7 * 86400:  # so does trib-crm, and it serves no page meanwhile
+            wait_until(lambda: self.chain.sql("SELECT 1 WHERE NOT crm.has_clock_jumped()")
+                       and Visitor(self.public).get("/").status == 200)
 
     # Customers
 
