@@ -1,6 +1,7 @@
 """The cases of online orders that need no failure, through the member's page and the counter's board."""
 
 import concurrent.futures
+import re
 
 import pytest
 
@@ -367,6 +368,17 @@ class Serving(OrderCase):
     def test_only_members_order_for_later_days_and_at_most_a_month_ahead(self):
         for customer, days, text in ((self.customer(), 1, "Only members"), (self.silver(), 32, "at most 30 days")):
             self.assertIn(text, self.checkout(self.fill(customer), at=self.slot("12:00", days)).page.error)
+
+    def test_a_guest_who_cannot_order_the_cake_can_remove_it(self):
+        guest = self.fill(self.customer())
+        guest.add("Birthday cake")
+        page = self.checkout(guest).page
+        self.assertIn("needs more notice", page.text)
+
+        line = re.search(r'value=(\S+) aria-label="Fewer: Birthday cake"', page.html)[1]
+        page = guest.visitor.post("/cart", set=line, back=page.values("back")[0])
+
+        self.assertEqual(("Made now" in page.text, guest.cart()), (True, ("¥51", 3)))
 
     def test_a_full_quarter_and_a_pause_refuse_and_keep_the_cart(self):
         self.addCleanup(self.change_store, "0101", "ordering", orders_per_quarter=500)

@@ -241,23 +241,35 @@ static void add_form(struct page_request *r, int first)
 	r->frame.has_button_bar = true;
 }
 
+static const char *why_no_times(const struct page_request *r)
+{
+	if (r->access == ACCESS_ACCOUNT)
+		return tr(
+			r, "未来 30 天内没有可预约的时间。请换一家门店，或联系门店。",
+			"No time is free in the next 30 days. Choose another store, or call this one.");
+	if (r->cart->lead_hours > 0)
+		return tr(
+			r,
+			"有商品须提前预订，今天来不及了。请登录会员后预约以后的日期，或去掉该商品。",
+			"An article needs more notice than today has left. Sign in for a later day, or remove it.");
+	if (json_is_true(json_object_get(days_of(r), "is_paused")))
+		return order_reason_text(r, "paused");
+	return tr(r, "今天已没有可预约的时间。会员登录后可预约以后的日期，购物袋会保留。",
+		  "No time is left today. Members can order for later days, and your bag stays.");
+}
+
 static void add_no_times(struct page_request *r)
 {
 	bool is_member = r->access == ACCESS_ACCOUNT;
 
-	html_empty(
-		r, ICON_CLOCK,
-		is_member ?
-			tr(r, "未来 30 天内没有可预约的时间。请换一家门店，或联系门店。",
-			   "No time is free in the next 30 days. Choose another store, or call this one.") :
-			tr(r, "今天已没有可预约的时间。会员登录后可预约以后的日期，购物袋会保留。",
-			   "No time is left today. Members can order for later days, and your bag stays."));
+	html_empty(r, ICON_CLOCK, why_no_times(r));
 	html(r, "<a class=button href=\"%s\">%s</a>", is_member ? "/menu/stores" : "/",
 	     is_member ? tr(r, "换一家门店", "Another store") : tr(r, "会员登录", "Sign in"));
 }
 
 void pickup_show_times(struct page_request *r)
 {
+	bool is_gift = json_object_get(r->kept, "gift") != NULL;
 	int first = 0;
 
 	while (first <= ONLINE_ORDER_MAX_DAYS && first_free(r, first, -1) < 0)
@@ -267,7 +279,9 @@ void pickup_show_times(struct page_request *r)
 		const struct menu_cart_line *l = &r->cart->lines[i];
 
 		html(r, "<div class=row>");
-		cart_add_line(r, l, true);
+		cart_add_line(r, l, is_gift);
+		if (!is_gift)
+			cart_add_stepper(r, l);
 		html(r, "<b class=sum>%s</b></div>", html_fen(l->unit_price * l->qty).text);
 	}
 	if (r->menu->is_open && r->cart->lead_hours == 0) {
@@ -281,6 +295,8 @@ void pickup_show_times(struct page_request *r)
 		add_form(r, first);
 	else
 		add_no_times(r);
+	cart_add_form(r, strcmp(json_text(r->kept, "at"), "choose") == 0 ? "/checkout?at=choose" :
+									   "/checkout");
 	r->frame.link = "/menu";
 	r->frame.link_text = tr(r, "继续点单", "Menu");
 	page_reply(r, tr(r, "预约取货", "Choose a time"));
