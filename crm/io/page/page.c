@@ -12,6 +12,7 @@
 #include "crm/io/page/common/admission.h"
 #include "crm/io/page/common/frame.h"
 #include "crm/io/page/common/html.h"
+#include "crm/io/page/ordering/cart.h"
 #include "crm/io/page/ordering/pictures.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/sign_in/stores.h"
@@ -133,6 +134,7 @@ static void on_session(struct page_request *r, const PGresult *rows)
 		r->access = ACCESS_NUMBER;
 		r->has_renewals = pg_bool(rows, 0, 2);
 		r->has_ordering = pg_bool(rows, 0, 6);
+		r->has_cart = r->has_ordering && cart_has_lines(r);
 	}
 	if (PQntuples(rows) > 0 && read_account(r, rows)) {
 		r->access = ACCESS_ACCOUNT;

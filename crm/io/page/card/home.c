@@ -298,6 +298,9 @@ static void add_account(struct page_request *r)
 	r->has_script = true;
 	snprintf(r->frame.watch_path, sizeof(r->frame.watch_path), "/?watch&seen=%s", r->seen);
 	news_add(r, r->kept);
+	if (r->has_cart)
+		add_reminder(r, "/checkout", ICON_BAG,
+			     tr(r, "购物袋里还有商品，去结算", "Check out what is in your bag"));
 	add_card(r);
 	if (paused != NULL)
 		add_pause(r, paused);

@@ -64,6 +64,7 @@ struct page_request {
 	bool has_entered_code; /* the cookie was made for a session, which may have ended */
 	enum page_access access;
 	bool has_renewals; /* with ACCESS_NUMBER: some member of the chain has subscribed */
+	bool has_cart; /* some store takes online orders, and the browser has articles for one */
 	bool has_ordering; /* with a session: some store takes online orders */
 	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
 	bool has_wechat_link; /* WeChat signs in to `account` */

@@ -265,6 +265,11 @@ bool cart_read_store(const struct page_request *r, char ret[CART_STORE_BYTES])
 	return ret[0] != '\0' && ret[strspn(ret, URL_CHARACTERS)] == '\0';
 }
 
+bool cart_has_lines(const struct page_request *r)
+{
+	return strchr(cookie_of(r), ':') != strrchr(cookie_of(r), ':');
+}
+
 /* Sends nothing if the browser has this value, so that a slow page cannot undo a later change. */
 static void set_cookie(struct page_request *r, const char *value)
 {

@@ -2,7 +2,7 @@
  *
  *   0101:0:2-ARTICLE-OPTION-OPTION:1-ARTICLE    the store, 1 if the order is for later, and each line's pieces and ids
  *
- * All functions but cart_read_store() need menu_load() or menu_load_store(). */
+ * All functions but the first two need menu_load() or menu_load_store(). */
 #ifndef TRIB_CRM_PAGE_CART_H
 #define TRIB_CRM_PAGE_CART_H
 
@@ -46,6 +46,9 @@ struct cart_wish {
 
 /* The code of the cookie's store. False: it has none. */
 bool cart_read_store(const struct page_request *r, char ret[CART_STORE_BYTES]);
+
+/* Whether the cookie has any line. */
+bool cart_has_lines(const struct page_request *r);
 
 /* Only for menu_load(). Read the cookie, and leave out the lines that the menu lacks; after a change of the store, also
  * those that are sold out. A GET then saves the cart, and its page begins with a notice about those lines. Its error is

@@ -132,10 +132,21 @@ function onSubmit(event) {
   enqueue(send, () => location.reload())
 }
 
+/* The note outlasts a visit to the menu or a sign-in, until the order has its page. */
+function keepNote() {
+  const note = find('[name=note]')
+  if (note) note.value ||= sessionStorage.getItem('note') ?? ''
+  if (location.pathname === '/order') sessionStorage.removeItem('note')
+  document.addEventListener('input', ({ target }) => {
+    if (target.name === 'note') sessionStorage.setItem('note', target.value)
+  })
+}
+
 if (window.HTMLDialogElement && window.SubmitEvent) {
   document.addEventListener('click', onClick)
   document.addEventListener('submit', onSubmit)
   document.addEventListener('change', onChange)
   document.addEventListener('input', ({ target }) => target.form && showPrice(target.form))
   findAll('form').forEach(showPrice)
+  keepNote()
 }
