@@ -380,6 +380,17 @@ class Serving(OrderCase):
 
         self.assertEqual(("Made now" in page.text, guest.cart()), (True, ("¥51", 3)))
 
+    def test_the_page_names_a_sold_out_option_and_the_store_s_reason_for_a_cancel(self):
+        order, guest = self.placed(self.fill(self.customer())), self.fill(self.customer())
+        self.stock("off_sale", "OAT")
+        self.addCleanup(wait_until, lambda: "sold out" not in guest.article("Latte").text)
+        self.addCleanup(self.stock, "on_sale", "OAT")
+
+        self.board.act(order, "cancel", reason="sold_out")
+
+        order.wait("sold out, so the store has cancelled")
+        self.assertRegex(self.checkout(guest).page.text, "Oat milk is sold out.*Before discounts")
+
     def test_a_full_quarter_and_a_pause_refuse_and_keep_the_cart(self):
         self.addCleanup(self.change_store, "0101", "ordering", orders_per_quarter=500)
         self.change_store("0101", "ordering", orders_per_quarter=1)

@@ -65,17 +65,18 @@ void cart_add_up(struct menu_cart *c)
 	c->has_sold_out = false;
 	for (struct menu_cart_line *l = c->lines; l < c->lines + c->n_lines; l++) {
 		l->unit_price = 0;
-		l->is_sold_out = false;
+		l->sold_out = NULL;
 		for (size_t i = 0; i <= l->n_options; i++) {
 			const struct menu_article *a = i == 0 ? l->article : l->options[i - 1];
 
 			l->unit_price += a->price;
-			l->is_sold_out |= pieces_of(c, a) > a->left;
+			if (l->sold_out == NULL && pieces_of(c, a) > a->left)
+				l->sold_out = a;
 			c->lead_hours = (int32_t)most(c->lead_hours, a->row->lead_hours);
 		}
 		c->pieces += l->qty;
 		c->amount += l->qty * l->unit_price;
-		c->has_sold_out |= l->is_sold_out;
+		c->has_sold_out |= l->sold_out != NULL;
 	}
 }
 
@@ -221,13 +222,10 @@ static void drop_sold_out(struct page_request *r)
 
 	for (size_t i = c->n_lines; i-- > 0;) {
 		struct menu_cart_line *l = &c->lines[i];
-		const struct menu_article *a = l->article;
 
-		if (!l->is_sold_out)
+		if (l->sold_out == NULL)
 			continue;
-		for (size_t k = 0; k < l->n_options && pieces_of(c, a) <= a->left; k++)
-			a = l->options[k];
-		note_lacking(r, a->name);
+		note_lacking(r, l->sold_out->name);
 		remove_line(c, l);
 		cart_add_up(c);
 	}
@@ -357,7 +355,7 @@ static enum refusal check_growth(struct page_request *r, const struct menu_cart_
 	reprice(r);
 	if (l == NULL || r->cart->pieces > CART_PIECES_MAX)
 		return REFUSED_PIECES;
-	if (l->is_sold_out)
+	if (l->sold_out != NULL)
 		return REFUSED_SOLD_OUT;
 	return r->cart->amount > CART_AMOUNT_MAX ? REFUSED_AMOUNT : REFUSED_NOT;
 }
@@ -481,9 +479,14 @@ void cart_add_line(struct page_request *r, const struct menu_cart_line *l, bool 
 		html(r, tr(r, " · 需提前 %s 小时", " · %s hours’ notice"),
 		     number_of(row->lead_hours).text);
 	html(r, "</small>");
-	if (l->is_sold_out)
+	if (l->sold_out == l->article)
 		html(r, "<small class=hot>%s</small>",
 		     tr(r, "已售罄或库存不足", "Sold out, or too few are left"));
+	else if (l->sold_out != NULL)
+		html(r,
+		     tr(r, "<small class=hot>%s已售罄，请去掉这一件，重新选择</small>",
+			"<small class=hot>%s is sold out. Remove this, and choose again</small>"),
+		     l->sold_out->name);
 	html(r, "</span>");
 }
 

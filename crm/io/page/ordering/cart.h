@@ -19,7 +19,8 @@ struct menu_cart_line {
 	size_t n_options;
 	int qty; /* pieces */
 	int64_t unit_price; /* with the options, in fen */
-	bool is_sold_out; /* the cart has more of the article, or of an option, than is left */
+	const struct menu_article
+		*sold_out; /* the article or option of which too little is left; or NULL */
 };
 
 /* `r->cart`, which is valid as long as `r->menu`. Each line has exactly one option of each of its groups. A rise of

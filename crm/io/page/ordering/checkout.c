@@ -377,7 +377,10 @@ static void on_menu_again(struct page_request *r)
 	else if (r->cart->has_sold_out)
 		refuse(r, 409, "sold_out");
 	else if (!choose_tender(r))
-		refuse(r, 409, "no_merchant");
+		refuse(r, 409,
+		       page_int(r->menu->store, "wallets") == 0 && member_of(r) == NULL ?
+			       "no_wallet" :
+			       "no_merchant");
 	else
 		ask_host(r);
 }

@@ -83,9 +83,12 @@ static void add_lines(struct page_request *r)
 		struct menu_cart_line l = r->cart->lines[i];
 		const char *refused = json_text(kept(r, "quote"), "sku");
 
-		l.is_sold_out |= strcmp(refused, l.article->row->sku) == 0;
-		for (size_t k = 0; k < l.n_options; k++)
-			l.is_sold_out |= strcmp(refused, l.options[k]->row->sku) == 0;
+		for (size_t k = 0; k <= l.n_options; k++) {
+			const struct menu_article *a = k == 0 ? l.article : l.options[k - 1];
+
+			if (strcmp(refused, a->row->sku) == 0)
+				l.sold_out = a;
+		}
 		html(r, "<div class=row>");
 		cart_add_line(r, &l, is_gift(r));
 		if (!is_gift(r)) {
@@ -215,7 +218,8 @@ static void add_items(struct page_request *r)
 	html(r,
 	     "<label class=\"row remark\"><span>%s</span><input name=note maxlength=60 value=\"%s\" "
 	     "placeholder=\"%s\"></label></section>",
-	     tr(r, "备注", "Note"), chosen(r, "note"), tr(r, "口味、包装等，选填", "Optional"));
+	     tr(r, "备注", "Note"), chosen(r, "note"),
+	     tr(r, "选填，最多 60 字", "Optional, 60 characters"));
 }
 
 /* ---- paying ---- */
@@ -339,7 +343,9 @@ static void add_total(struct page_request *r, const json_t *quote)
 		     html_count(kept(r, "member"), "points").text);
 	} else {
 		html_figure(r, html_fen(quote != NULL && due >= 0 ? due : r->cart->amount).text);
-		if (saved > 0)
+		if (quote == NULL)
+			html(r, "<small>%s</small>", tr(r, "未计优惠", "Before discounts"));
+		else if (saved > 0)
 			html(r, tr(r, "<small>已优惠 %s</small>", "<small>You save %s</small>"),
 			     html_fen(saved).text);
 	}

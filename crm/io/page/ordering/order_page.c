@@ -282,11 +282,12 @@ static void add_waiting(struct page_request *r, const json_t *order)
 static void add_end(struct page_request *r, const json_t *order)
 {
 	const json_t *payment = payment_of(order);
+	const char *why = json_text(order, "reason");
 
+	if (is_in(order, "cancelled") && strcmp(why, "sold_out") == 0)
+		why = "cancelled_sold_out";
 	html(r, "<section class=warning><p>%s</p>",
-	     order_reason_text(r, json_is_string(json_object_get(order, "reason")) ?
-					  json_text(order, "reason") :
-					  "by_store"));
+	     order_reason_text(r, why[0] != '\0' ? why : "by_store"));
 	if (is_paid_by_wallet(order))
 		html(r,
 		     has(payment, "is_refunded") ? tr(r, "<p><b>%s 已退回%s。</b></p>",
