@@ -49,6 +49,7 @@ class OneOrder(OrderCase):
         customer.add("Canvas bag", qty=21)
         order = self.placed(customer, tender="wechat")
         self.assertEqual(self.holdings(customer)[1], 609)
+        self.assertIn('href="/checkout?gift=BAG"', customer.visitor.get("/benefits").html)
         gift = self.placed(customer, gift="BAG")
 
         order.press("cancel")

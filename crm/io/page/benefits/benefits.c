@@ -226,6 +226,7 @@ static void add_redeemable(struct page_request *r, const struct offer_reader *m,
 {
 	struct offer_text cost = offer_number(a->points, 1);
 	int64_t price = article_on(a, (int32_t)(m->now_s / 86400)).price;
+	bool is_online = r->has_ordering && a->is_online;
 
 	html(r, "<div class=row>");
 	html_disc(r, points >= a->points ? ICON_PRESENT : ICON_LOCK,
@@ -242,7 +243,13 @@ static void add_redeemable(struct page_request *r, const struct offer_reader *m,
 	html(r, tr(r, "<b class=hot>%s 分</b>", "<b class=hot>%s points</b>"), cost.text);
 	if (price > 0)
 		html(r, tr(r, " · 价值 %s", " · worth %s"), html_fen(price).text);
-	html(r, "</small></span><a class=pill href=/>%s</a></div>", tr(r, "到店兑换", "In store"));
+	html(r, "</small></span><a class=pill href=\"/");
+	if (is_online) {
+		html(r, "checkout?gift=");
+		html_query_value(r, a->sku);
+	}
+	html(r, "\">%s</a></div>",
+	     is_online ? tr(r, "兑换", "Redeem") : tr(r, "到店兑换", "In store"));
 }
 
 static void add_redeemables(struct page_request *r, const struct offer_reader *m, int64_t points)
