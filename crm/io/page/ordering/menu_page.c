@@ -325,9 +325,7 @@ static void add_cart_bar(struct page_request *r)
 	html_icon(r, ICON_BAG);
 	html(r, "<span class=grow><b>");
 	html_figure(r, html_fen(r->cart->amount).text);
-	html(r,
-	     tr(r, "</b><small>%s 件 · 优惠在结算时扣除</small>",
-		"</b><small>%s in your bag</small>"),
+	html(r, tr(r, "</b><small>%s 件 · 未计优惠</small>", "</b><small>%s in your bag</small>"),
 	     number_of(r->cart->pieces).text);
 	html(r, "</span><span class=pill>%s</span></a>", tr(r, "去结算", "Check out"));
 }

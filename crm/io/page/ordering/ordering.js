@@ -52,7 +52,8 @@ function showPrice(form) {
   const unit = [total, ...findAll(':checked', form)].reduce((sum, part) => sum + Number(part.dataset.price), 0)
   const sign = Object.assign(document.createElement('i'), { textContent: '\u00a5' })
   const qty = form.elements.qty.validity.valid ? Number(form.elements.qty.value) : 1
-  total.replaceChildren(sign, ((unit * qty) / 100).toLocaleString('en'))
+  const fen = unit * qty
+  total.replaceChildren(sign, (fen / 100).toLocaleString('en', { minimumFractionDigits: fen % 100 ? 2 : 0 }))
   findAll('[data-step]', form).forEach(button => (button.hidden = false))
 }
 
