@@ -27,11 +27,14 @@ function Refund({ of: { gateway, amount, state, reason } }) {
   </p>`
 }
 
-function noteOn(refunds) {
+/* HQ learns of a payout a moment after the cashier has made it. */
+function noteOn(refunds, txn) {
   if (refunds === undefined) return t('正在向总部查询退款进度…', 'Asking HQ about the refund…')
   if (refunds === null)
     return t('连不上总部，暂时查不到退款是否到账。', 'HQ cannot say now whether the refund has arrived.')
-  return refunds.length === 0 && t('总部目前没有这笔付款的原路退款。', 'So far HQ has no refund to this payer.')
+  if (refunds.length > 0) return null
+  if (txn) return t('退款正在提交，请勿另行退钱。', 'The refund is being sent. Do not pay it out.')
+  return t('总部目前没有这笔付款的原路退款。', 'So far HQ has no refund to this payer.')
 }
 
 /* Follows the refunds of the payments with these `numbers`, or only that of the payout `txn`, until they have ended. */
@@ -56,7 +59,7 @@ const Refunds = {
 
     return () => html`<div class="stack payer-refunds" role="status">
       ${refunds.value?.map(one => html`<${Refund} of=${one} />`)}
-      ${noteOn(refunds.value) && html`<p class="hint">${noteOn(refunds.value)}</p>`}
+      ${noteOn(refunds.value, txn) && html`<p class="hint">${noteOn(refunds.value, txn)}</p>`}
     </div>`
   },
 }
