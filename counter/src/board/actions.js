@@ -9,7 +9,7 @@ import { canPrint, isFirstTime, print, printing } from '../print/print.js'
 import { employee, session } from '../session.js'
 import { html, money, t, watch } from '../shared.js'
 import { readBell } from './bell.js'
-import { awaitsStart, board, pickupNo, readBoard, slipOf } from './orders.js'
+import { awaitsStart, board, listOf, pickupNo, readBoard, slipOf, timeInWords } from './orders.js'
 
 const CHANGED = mistake(
   '这一单已由其他收银台处理，或已被顾客取消。',
@@ -62,6 +62,18 @@ const takeRisk = (title, why) =>
     body: () => html`<p class="banner down">${why()}</p>`,
   })
 
+const confirmEarly = order =>
+  ask({
+    title: () => t(`提前制作 ${pickupNo(order)}？`, `Start ${pickupNo(order)} early?`),
+    action: () => t('开始制作', 'Start'),
+    body() {
+      const time = timeInWords(order.pickup_ms)
+      return html`<p>
+        ${t(`这一单预订 ${time} 取。开始制作后，顾客不能自行取消。`, `It is for ${time}. The customer cannot cancel it afterwards.`)}
+      </p>`
+    },
+  })
+
 /* OD4 */
 export const isConfirmed = order => order.is_booked || order.is_inherited
 
@@ -74,6 +86,7 @@ export async function start(order) {
         'loses the goods. This needs a manager.',
     )
   if (!isConfirmed(order) && !(await takeRisk(about, why))) return
+  if (listOf(order) === 'later' && !(await confirmEarly(order))) return
   starting.add(order.number)
   await send(order, 'start', about)
 }

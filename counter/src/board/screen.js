@@ -7,7 +7,7 @@ import { PAYMENT_CODE, isPaymentCode } from '../payments/wallets.js'
 import { search } from '../sell/search.js'
 import { health } from '../session.js'
 import { html, nextTick, onUnmounted, reactive, t, watch } from '../shared.js'
-import { bell } from './bell.js'
+import { bell, isMuted } from './bell.js'
 import { Card } from './card.js'
 import { Controls } from './controls.js'
 import { board, listOf, lists, readBoard } from './orders.js'
@@ -79,6 +79,12 @@ function stateInWords({ is_on: isOn, is_paused: isPaused }) {
   return isPaused && t('已暂停接单，顾客不能下今天的单。', 'Paused: customers cannot order for today.')
 }
 
+const mutedInWords = () =>
+  t(
+    '本机已静音。如果本店没有其他设备响铃，顾客不能下单即取。',
+    'This device is muted. Unless another one rings, customers cannot order for now.',
+  )
+
 /* A failed read is repeated with the next poll of the health. A new business day ends a pause without a revision. */
 function useBoard() {
   const read = () => readBoard().catch(refusal)
@@ -104,6 +110,7 @@ export const Board = {
         <${TopBar} start=${start()} />
         <h1 class="unseen">${t('接单', 'Online orders')}</h1>
         ${state && html`<p class="banner limited" role="status">${state}</p>`}
+        ${isMuted.value && html`<p class="banner limited" role="status">${mutedInWords()}</p>`}
         <div class=${['board', { single: view.tab !== 'now' }]} aria-busy=${!board.value}>
           ${TABS[view.tab][1].map(name => html`<${Column} key=${name} name=${name} />`)}
         </div>

@@ -170,6 +170,9 @@ class BoardInChromium(OrderCase):
     def test_staff_pause_lengthen_the_wait_and_mark_an_article_sold_out(self):
         page = self.page
 
+        page.click("Bell on")
+        page.see("This device is muted")
+        page.click("Bell off")
         page.click("Pause")
         page.see("customers cannot order for today")
         page.click("Resume")
@@ -255,7 +258,7 @@ class BoardInChromium(OrderCase):
         self.assertIn("AudioContext was not allowed to start", page.errors()[0])
         self.assertNotIn("The bell is silent", page.text())
 
-    def test_a_member_s_card_finds_their_order(self):
+    def test_a_member_s_card_finds_their_order_and_an_early_start_needs_a_second_tap(self):
         page, member, other = self.page, self.silver(), self.member_with()
         orders = [self.placed(self.fill(self.customer())), self.placed(self.fill(member), at=self.slot("15:00"))]
         page.see("Later 1")
@@ -265,7 +268,12 @@ class BoardInChromium(OrderCase):
         page.scan(member.member["card_no"])
 
         page.see(self.pickup_no(orders[1]), ".list-later .found")
-        page.click("Now 1")
+        self.press("Start early", self.pickup_no(orders[1]))
+        page.see("It is for 15:00")
+        self.board.wait(orders[1], state="placed")
+        page.click("Start", "dialog button")
+        self.board.wait(orders[1], state="preparing")
+        page.click("Now 2")
         for order in orders:
             self.board.act(order, "cancel", reason="asked")
 
