@@ -70,10 +70,12 @@ class InChromium(OrderCase):
             phone.keep_side_by_side(f"ordering.{language}.png", [*shots, phone.snap()])
         self.assertEqual(self.holdings(customer)[0], 33000 - 3 * 4845)
 
+        self.board.act(self.placed(self.fill(self.customer())), "cancel", reason="too_busy")
         page = open_browser(self.chain, self.addCleanup)
         page.sign_in("approver1")
         page.go("/ordering")
         page.see("W003")
+        wait_until(lambda: page.refresh() or "by the store: too busy" in page.text())
         page.look("ordering-orders")
         page.look("ordering-orders-phone", phone=True)
         page.go("/posters?for=ordering")

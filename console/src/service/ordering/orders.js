@@ -38,6 +38,12 @@ function waited(order, now) {
   return t(`用时 ${lasting(order.due_at, order.ready_at)}`, `made in ${lasting(order.due_at, order.ready_at)}`)
 }
 
+function remark(order, now) {
+  if (order.state === 'cancelled') return word('order_cancel_reason', order.reason ?? 'by_store')
+  const back = order.refunded > 0 && t(`已退 ${money(order.refunded)}`, `${money(order.refunded)} refunded`)
+  return [waited(order, now), back].filter(Boolean).join(' · ')
+}
+
 const numberOf = order => (order.pickup_no ? pickupNumber(order.pickup_no) : '—')
 
 const columns = now => [
@@ -49,7 +55,7 @@ const columns = now => [
   column(t('金额', 'Amount'), 'count', order => order.payable, { ...MINOR, show: amount }),
   timeColumn(t('取餐时间', 'Pick-up'), order => order.pickup_at, MINOR),
   column(t('状态', 'State'), 'text', order => stateName(order.state), {
-    show: order => html`${stateName(order.state)} <small>${waited(order, now)}</small>`,
+    show: order => html`${stateName(order.state)} <small>${remark(order, now)}</small>`,
   }),
 ]
 
@@ -84,7 +90,7 @@ export const OnlineOrders = {
       <dl class="metrics">
         ${COUNTED.map(state => html`<${Metric} title=${stateName(state)} value=${count(counts[state] ?? 0)} />`)}
       </dl>
-      <p class="hint">${t('以上为未完成的和最近 24 小时的订单。', 'These count open orders, and those of 24 hours.')}</p>
+      <p class="hint">${t('以上含未完成的、预订的和最近 24 小时的订单。', 'These count open and later orders, and those of 24 hours.')}</p>
       <${DataTable}
         id=${order => order.number}
         rows=${items}
