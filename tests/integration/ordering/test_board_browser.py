@@ -271,7 +271,7 @@ class BoardInChromium(OrderCase):
         self.press("Start early", self.pickup_no(orders[1]))
         page.see("It is for 15:00")
         self.board.wait(orders[1], state="placed")
-        page.click("Start", "dialog button")
+        page.click("Start")
         self.board.wait(orders[1], state="preparing")
         page.click("Now 2")
         for order in orders:
