@@ -278,8 +278,8 @@ class OrderCase(OrderingCase, PaymentCase):
         return self.till("/v1/sales", {**sale, "tenders": [{"type": "cash", "amount": payable}]}, store)
 
     def fill(self, customer):
-        customer.add("Latte", "Oat milk")
-        customer.add("Croissant", qty=2)
+        for page in (customer.add("Latte", "Oat milk"), customer.add("Croissant", qty=2)):
+            self.assertFalse(page.error)
         return customer
 
     def checkout(self, customer, **choices):

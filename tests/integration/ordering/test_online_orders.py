@@ -285,6 +285,17 @@ class Paying(OrderCase):
 
 @pytest.mark.extended
 class Serving(OrderCase):
+    def sell_out_oat_milk(self):
+        """Until the test ends. The menu follows the store, so the next test needs it to have changed back."""
+        guest = self.customer()
+
+        def record(action):
+            self.stock(action, "OAT")
+            wait_until(lambda: ("sold out" in guest.article("Latte").text) == (action == "off_sale"))
+
+        self.addCleanup(record, "on_sale")
+        record("off_sale")
+
     def test_case_09_of_a_cancel_and_two_starts_at_once_one_wins(self):
         other = self.employee("sell")
         for _ in range(4):
@@ -383,9 +394,7 @@ class Serving(OrderCase):
 
     def test_the_page_names_a_sold_out_option_and_the_store_s_reason_for_a_cancel(self):
         order, guest = self.placed(self.fill(self.customer())), self.fill(self.customer())
-        self.stock("off_sale", "OAT")
-        self.addCleanup(wait_until, lambda: "sold out" not in guest.article("Latte").text)
-        self.addCleanup(self.stock, "on_sale", "OAT")
+        self.sell_out_oat_milk()
 
         self.board.act(order, "cancel", reason="sold_out")
 
@@ -431,12 +440,11 @@ class Serving(OrderCase):
         customer = self.fill(self.customer())
         order = self.placed(customer)
         self.assertTrue(order.press("again").path.startswith("/checkout"))
-        self.stock("off_sale", "OAT")
-        self.addCleanup(self.stock, "on_sale", "OAT")
-        self.chain.wait_at_rest(with_reports=True)
+        self.sell_out_oat_milk()
 
-        page = wait_until(lambda: "cannot offer" in (page := order.press("again")).text and page)
+        page = order.press("again")
 
+        self.assertIn("cannot offer", page.text)
         self.assertIn("Oat milk", page.text)
         self.assertEqual(customer.cart(), ("¥51", 3))
         order.press("again", without="yes")
