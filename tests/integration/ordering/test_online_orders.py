@@ -357,13 +357,16 @@ class Serving(OrderCase):
 
             self.assertEqual(self.gateways.kept(order.payment), payable)
 
-    def set_hours(self, hours):
+    def set_hours(self, hours, shown):
+        """They must include this minute. The page keeps a store's settings for 2 seconds."""
+        guest = self.fill(self.customer())
         self.change_store("0101", "settings", hours=hours)
         self.chain.wait_settings("0101")
+        wait_until(lambda: shown in self.checkout(guest).page.text, what=f"the hours {shown}")
 
     def test_case_15_orders_end_so_that_they_are_ready_at_closing_time(self):
-        self.addCleanup(self.set_hours, ALWAYS)
-        self.set_hours([420, 1320] * 7)
+        self.addCleanup(self.set_hours, ALWAYS, "00:00–24:00")
+        self.set_hours([420, 1320] * 7, "07:00–22:00")
         member, late = self.fill(self.silver()), self.fill(self.customer())
         self.go_to("21:50")
         self.placed(self.fill(self.customer()))
@@ -373,7 +376,7 @@ class Serving(OrderCase):
         self.go_to("23:00")
         self.assertIn("Collect it at", self.placed(member, at=self.slot("08:00", days=1)).text())
 
-        self.set_hours([1080, 1560] * 7)
+        self.set_hours([1080, 1560] * 7, "18:00–02:00")
         self.go_to("01:30", days=1)
         self.placed(self.fill(self.customer()))
 
