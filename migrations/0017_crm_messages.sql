@@ -116,10 +116,11 @@ CREATE TABLE crm.sender (
 INSERT INTO crm.sender DEFAULT VALUES;
 
 -- The contacts that want no messages of a class (CR7). It is a copy of the file opt-outs of trib-crm. The class
--- `account` means "not my account"; its recipient is the keyed hash of number and account.
+-- `account` means "not my account"; its recipient is the keyed hash of number and account. `suggest` means "no
+-- suggestions from my purchases"; its recipient is the account.
 CREATE TABLE crm.opt_out (
 	recipient bytea NOT NULL,      -- the keyed hash of a number or of a mail address
-	class text NOT NULL CHECK (class IN ('marketing', 'service', 'account', 'renewal')),
+	class text NOT NULL CHECK (class IN ('marketing', 'service', 'account', 'renewal', 'suggest')),
 	source text NOT NULL CHECK (source IN ('reply', 'link', 'user', 'page')),
 	at timestamptz NOT NULL,
 	PRIMARY KEY (recipient, class)

@@ -51,9 +51,6 @@ CREATE INDEX ON crm.online_order (node, pickup_at);
 CREATE INDEX ON crm.online_order (created_at) WHERE note IS NOT NULL;
 CREATE INDEX ON crm.online_order (number) WHERE txn IS NOT NULL AND announced IS DISTINCT FROM state;
 
--- The members who want no suggestions from their own purchases.
-CREATE TABLE crm.no_suggestions (account uuid PRIMARY KEY);
-
 -- What a store's host has last reported about its board.
 CREATE TABLE crm.board (
 	node integer PRIMARY KEY,

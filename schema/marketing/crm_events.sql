@@ -45,7 +45,6 @@ BEGIN
 	PERFORM crm.forget_joiners(accounts);
 	PERFORM crm.forget_subscriptions(accounts);
 	UPDATE crm.online_order SET account = NULL, note = NULL WHERE account = ANY (accounts);
-	DELETE FROM crm.no_suggestions WHERE account = ANY (accounts);
 	DELETE FROM crm.outbox WHERE account = ANY (accounts);
 	DELETE FROM crm.ticket WHERE account = ANY (accounts);
 	DELETE FROM crm.survey WHERE account = ANY (accounts);

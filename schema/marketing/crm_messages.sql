@@ -119,7 +119,7 @@ BEGIN
 			to_timestamp(field[5]::bigint) AS at
 		FROM regexp_matches(
 			lines,
-			'^(([0-9a-f]{32}) (marketing|service|account|renewal) +'
+			'^(([0-9a-f]{32}) (marketing|service|account|renewal|suggest) +'
 				'(reply|link|user|page|lift) +(\d{1,11}) *(?: [0-9a-f]{3})?)$',
 			'gn'
 		) field

@@ -572,6 +572,20 @@ $$;
 
 -- ---- suggestions ----
 
+-- Returns whether the member with these accounts wants suggestions from their own purchases. Their last choice for any
+-- of them counts. It is a line of the file opt-outs, so no restore undoes it (CR5).
+CREATE OR REPLACE FUNCTION crm.wants_suggestions(kin uuid[]) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
+		SELECT is_lift
+		FROM crm.opt_out_line
+		WHERE recipient = ANY (ARRAY(SELECT uuid_send(k) FROM unnest(kin) k)) AND class = 'suggest'
+		ORDER BY at DESC, no DESC
+		LIMIT 1
+	) IS NOT FALSE;
+END
+$$;
+
 -- Returns the articles that are most often in a member's last 20 sales of a year, as [{sku, times, name}]: at most ten,
 -- and none if the member has turned that off. A sale's lines (3) have their sku (1).
 CREATE OR REPLACE FUNCTION book.usual_articles(of uuid) RETURNS jsonb
@@ -582,7 +596,7 @@ DECLARE
 	kin uuid[] := trib.kin(of);
 	sale integer := trib.kind_no('sale');
 BEGIN
-	IF NOT trib.sees_chain() OR EXISTS (SELECT FROM crm.no_suggestions WHERE account = ANY (kin))
+	IF NOT trib.sees_chain() OR NOT crm.wants_suggestions(kin)
 		OR EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (kin))
 	THEN
 		RETURN '[]';

@@ -44,7 +44,5 @@ SELECT jsonb_build_object(
 		LIMIT @limit::int4
 	),
 	'usual', book.usual_articles(@account),
-	'wants_suggestions', NOT EXISTS (
-		SELECT FROM crm.no_suggestions WHERE account = ANY ((SELECT book.kin(@account))::uuid[])
-	)
+	'wants_suggestions', crm.wants_suggestions(book.kin(@account))
 )

@@ -5,6 +5,7 @@
  *               The counter tells equal lines of one second apart; it may be absent.
  *               The source `lift` ends an opt-out; only the member's page may write it (CR7).
  *               With an account as its HASH, it is for that member's former contacts.
+ *               The class `suggest` always has an account as its HASH.
  *
  * crm.sender has the same time, and the length of the opt-outs that crm.opt_out has. No message is
  * claimed while the database is behind either file. */

@@ -197,6 +197,26 @@ class Restores(CakeCase):
 
 
 @pytest.mark.extended
+class RestoredChoices(OrderCase):
+    def test_a_restore_undoes_no_choice_about_suggestions(self):
+        stops, resumes = self.member_with(), self.member_with()
+        resumes.visitor.post("/menu/suggestions", personal="off")
+        self.chain.wait_at_rest()
+        dump = self.chain.dump()
+        stops.visitor.post("/menu/suggestions", personal="off")
+        resumes.visitor.post("/menu/suggestions", personal="on")
+
+        self.chain.kill(self.chain.crm())
+        self.chain.restore(dump)
+        self.chain.start(self.chain.crm())
+
+        def wants(customer):
+            return self.call("GET", f"/v1/crm/accounts/{customer.member['account']}/orders")[1].get("wants_suggestions")
+
+        wait_until(lambda: (wants(stops), wants(resumes)) == (False, True))
+
+
+@pytest.mark.extended
 class LostWithTheDatabase(CakeCase):
     def test_case_13_the_minute_s_copy_brings_back_notes_and_unused_payments(self):
         machine, online = SavedMachine(), self.chain.store("ONLINE")

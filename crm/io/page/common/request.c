@@ -449,10 +449,16 @@ bool page_note_opt_out(struct page_request *r, const char *contact, const char *
 	return note_line(r, contact_hash(contact), class, is_lifted ? "lift" : "page");
 }
 
-bool page_lift_opt_outs(struct page_request *r, const char *class)
+bool page_note_account_opt_out(struct page_request *r, const char *class, bool is_lifted)
 {
 	struct contact_hash account;
 
 	snprintf(account.hex, sizeof(account.hex), "%s", r->account_hex);
-	return note_line(r, account, class, "lift") && page_note_opt_out(r, r->phone, class, true);
+	return note_line(r, account, class, is_lifted ? "lift" : "page");
+}
+
+bool page_lift_opt_outs(struct page_request *r, const char *class)
+{
+	return page_note_account_opt_out(r, class, true) &&
+	       page_note_opt_out(r, r->phone, class, true);
 }

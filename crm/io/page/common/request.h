@@ -222,6 +222,9 @@ void page_call_store(struct page_request *r, const char *path, const char *idemp
 bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,
 		       bool is_lifted);
 
+/* The same for the request's account. */
+bool page_note_account_opt_out(struct page_request *r, const char *class, bool is_lifted);
+
 /* Lift a class's opt-outs for the request's number, and for the former contacts of its account's member.
  * False: the request has ended. */
 bool page_lift_opt_outs(struct page_request *r, const char *class);

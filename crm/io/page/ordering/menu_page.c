@@ -396,16 +396,10 @@ void page_show_menu(struct page_request *r)
 	menu_load(r, read_customer);
 }
 
-static void on_suggestions_chosen(struct page_request *r, const PGresult *rows)
-{
-	(void)rows;
-	page_redirect(r, "/menu");
-}
-
 void page_choose_suggestions(struct page_request *r)
 {
-	page_query(r, page_has(r, "personal", "off") ? stop_suggestions_sql : allow_suggestions_sql,
-		   1, (const char *const[]){ r->account_hex }, on_suggestions_chosen);
+	if (page_note_account_opt_out(r, "suggest", !page_has(r, "personal", "off")))
+		page_redirect_after_opt_outs(r, "/menu");
 }
 
 /* ---- an article ---- */

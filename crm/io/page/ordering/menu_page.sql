@@ -10,14 +10,8 @@ SELECT jsonb_build_object(
 		LIMIT 1
 	),
 	'usual', CASE WHEN @account IS NOT NULL AND @suggests::bool THEN book.usual_articles(@account) END,
-	'is_off', EXISTS (SELECT FROM crm.no_suggestions WHERE account = ANY ((SELECT book.kin(@account))::uuid[])),
+	'is_off', @account IS NOT NULL AND NOT crm.wants_suggestions(book.kin(@account)),
 	'points', CASE WHEN @account IS NOT NULL AND @shows_gifts::bool
 		THEN book.member_page(@account, current_date)->'points'
 	END
 )
-
--- name: stop_suggestions(account)
-INSERT INTO crm.no_suggestions VALUES (@account) ON CONFLICT DO NOTHING
-
--- name: allow_suggestions(account)
-DELETE FROM crm.no_suggestions WHERE account = ANY ((SELECT book.kin(@account))::uuid[])
