@@ -28,6 +28,9 @@ CREATE OR REPLACE FUNCTION trib.staff_of_host(node integer, host integer) RETURN
 		'name', n.zh,
 		'name_en', n.en,
 		'phone', s.phone,
+		'address', s.address,
+		'city', s.city,
+		'hours', s.hours,
 		'employees', (SELECT jsonb_agg(sent ORDER BY length(staff), staff) FROM sent),
 		'till_code', i.till_code
 	)::text
@@ -160,7 +163,8 @@ CREATE OR REPLACE FUNCTION trib.take_staff(node integer, host integer, sent json
 
 	WITH s AS (
 		UPDATE trib.store
-		SET phone = sent->>'phone'
+		SET phone = sent->>'phone', address = sent->>'address', city = sent->>'city',
+			hours = nullif(translate(sent->>'hours', '[]', '{}')::int2[], '{}')
 		WHERE store = node AND host = (SELECT max(incarnation) FROM trib.incarnation WHERE store = node)
 		RETURNING store
 	)

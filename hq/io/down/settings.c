@@ -20,6 +20,7 @@
 /* A run looks at every stream. With more streams than this, it gathers the changes of some time. */
 #define AT_ONCE_MAX 1024u
 #define GATHER_S 0.1
+#define N_HOURS (2 * 7) /* an opening and a closing for each day of the week */
 #define EMPLOYEES_MAX 200 /* as in trib.staff_of_host() */
 #define AMBIGUOUS_MAX 200 /* as in the statement `due` */
 
@@ -125,6 +126,7 @@ struct staff_message {
 	uint8_t code_hashes[EMPLOYEES_MAX][STAFF_CODE_HASH_BYTES];
 	Trib__V1__TillCode till;
 	uint8_t till_hash[STAFF_CODE_HASH_BYTES];
+	uint32_t hours[N_HOURS];
 };
 
 static char *text_or_null(const json_t *object, const char *name)
@@ -168,6 +170,17 @@ static bool read_till_code(const json_t *row, Trib__V1__TillCode *ret, uint8_t *
 						strlen(hex), NULL, NULL, NULL) == 0;
 }
 
+/* Read the object's `hours`, and return how many numbers they have. */
+static size_t read_hours(const json_t *object, uint32_t ret[N_HOURS])
+{
+	const json_t *hours = json_object_get(object, "hours");
+	size_t n = 0;
+
+	for (; n < N_HOURS && n < json_array_size(hours); n++)
+		ret[n] = (uint32_t)json_integer_value(json_array_get(hours, n));
+	return n;
+}
+
 /* Read what trib.staff_of_host() has returned. The result is valid until the next call. */
 static Trib__V1__StoreStaff *read_staff(const json_t *staff)
 {
@@ -178,6 +191,10 @@ static Trib__V1__StoreStaff *read_staff(const json_t *staff)
 	m.list.name = text_or_null(staff, "name");
 	m.list.name_en = text_or_null(staff, "name_en");
 	m.list.phone = text_or_null(staff, "phone");
+	m.list.address = text_or_null(staff, "address");
+	m.list.city = text_or_null(staff, "city");
+	m.list.hours = m.hours;
+	m.list.n_hours = read_hours(staff, m.hours);
 	m.list.employees = m.pointers;
 	if (read_till_code(json_object_get(staff, "till_code"), &m.till, m.till_hash))
 		m.list.till_code = &m.till;
@@ -213,13 +230,12 @@ static void set_ambiguous(Trib__V1__DownMessage *m, const json_t *rows)
 static Trib__V1__OrderingSettings *read_ordering(const char *text)
 {
 	static Trib__V1__OrderingSettings m;
-	static uint32_t hours[2 * 7];
+	static uint32_t hours[N_HOURS];
 	json_t *o = xcheck(json_loads(text, 0, NULL));
 
 	trib__v1__ordering_settings__init(&m);
-	for (m.hours = hours; m.n_hours < sizeof(hours) / sizeof(hours[0]); m.n_hours++)
-		hours[m.n_hours] = (uint32_t)json_integer_value(
-			json_array_get(json_object_get(o, "hours"), m.n_hours));
+	m.hours = hours;
+	m.n_hours = read_hours(o, hours);
 	m.prepare_min = (uint32_t)json_integer_value(json_object_get(o, "prepare_min"));
 	m.orders_per_quarter =
 		(uint32_t)json_integer_value(json_object_get(o, "orders_per_quarter"));

@@ -130,6 +130,15 @@ static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 
 /* ---- settings and rules ---- */
 
+static json_t *hours_of(const uint32_t *minutes, size_t n)
+{
+	json_t *hours = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		sqljson_append(hours, json_integer(minutes[i]));
+	return hours;
+}
+
 static json_t *staff_of(const Trib__V1__StoreStaff *list)
 {
 	json_t *employees = json_array();
@@ -146,19 +155,17 @@ static json_t *staff_of(const Trib__V1__StoreStaff *list)
 					 bytea(e->code_hash), "code_expires_ms",
 					 (json_int_t)e->code_expires_ms));
 	}
-	return xcheck(json_pack("{s:s?, s:s?, s:s?, s:o}", "name", list->name, "name_en",
-				list->name_en, "phone", list->phone, "employees", employees));
+	return xcheck(json_pack("{s:s?, s:s?, s:s?, s:s?, s:s?, s:o, s:o}", "name", list->name,
+				"name_en", list->name_en, "phone", list->phone, "address",
+				list->address, "city", list->city, "hours",
+				hours_of(list->hours, list->n_hours), "employees", employees));
 }
 
 /* As trib.ordering_settings() has it. */
 static json_t *ordering_of(const Trib__V1__OrderingSettings *o)
 {
-	json_t *hours = json_array();
-
-	for (size_t i = 0; i < o->n_hours; i++)
-		sqljson_append(hours, json_integer(o->hours[i]));
-	return xcheck(json_pack("{s:o, s:I, s:I, s:I}", "hours", hours, "prepare_min",
-				(json_int_t)o->prepare_min, "orders_per_quarter",
+	return xcheck(json_pack("{s:o, s:I, s:I, s:I}", "hours", hours_of(o->hours, o->n_hours),
+				"prepare_min", (json_int_t)o->prepare_min, "orders_per_quarter",
 				(json_int_t)o->orders_per_quarter, "daily_limit",
 				(json_int_t)o->daily_limit));
 }

@@ -366,6 +366,9 @@ class Failures(CounterCase):
         self.chain.staff("add", "0101", "2", "--name", "李娜", "--rights", "sell")
         dump = self.chain.dump()
         self.chain.tribctl("store", "set", "0101", "--name", "西湖店", *WHY)
+        place = {"address": "北山街 1 号", "city": "杭州", "hours": [480, 1320] * 6 + [0, 0]}
+        url, token = f"{self.chain.hq()['url']}/v1/stores/0101", self.chain.hq()["token"]
+        self.assertEqual(http(f"{url}/settings", "POST", token, {**place, "reason": "a test"})[0], 200)
         self.chain.staff("disable", "0101", "2")
         self.chain.staff("add", "0101", "3", "--name", "周杰", "--rights", "none")
         old_code = self.chain.staff("code", "0101", MANAGER)["code"]
@@ -378,6 +381,8 @@ class Failures(CounterCase):
         self.assertTrue(self.chain.wait_settings("0101"))
 
         self.assertEqual(self.chain.tribctl("staff", "list", "0101"), staff)
+        store = http(url, "GET", token)[2]
+        self.assertEqual({name: store[name] for name in place}, place)
         self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.incarnation WHERE announced_kinds IS NULL"
                                         " AND store > 0 AND state = 'active'"), [["0"]])
         device = Device(self.chain.store("0101"))
