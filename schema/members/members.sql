@@ -295,8 +295,14 @@ BEGIN
 END
 $$;
 
+-- Returns the stores in which an account or its kin have ordered online. HQ has no right on `crm`.
+CREATE OR REPLACE FUNCTION trib.stores_of_online_orders(of uuid) RETURNS integer[]
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	SELECT ARRAY(SELECT DISTINCT node FROM crm.online_order WHERE account = ANY ((SELECT trib.kin(of))::uuid[]))
+$$;
+
 -- Does one account's part of an erasure: deletes what was entered for it, or locks that away for `years` if these are
--- above 0. Queues a notification for each store that may have the record, or remember a search for it.
+-- above 0. Queues a notification for each store that may have the record, a search for it, or an order's note.
 --
 -- Recovery repeats an erasure by these parts, because the restored books may have fewer or more merges than there were.
 CREATE OR REPLACE FUNCTION trib.erase_record(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
@@ -319,6 +325,8 @@ CREATE OR REPLACE FUNCTION trib.erase_record(of uuid, years integer) RETURNS voi
 		SELECT unnest(ARRAY[home_store, usual_store]) FROM trib.account WHERE account = of
 		UNION
 		SELECT store FROM trib.second_opening WHERE account = of
+		UNION
+		SELECT unnest(trib.stores_of_online_orders(of))
 	) s(store)
 	WHERE store > 0
 	ON CONFLICT DO NOTHING;

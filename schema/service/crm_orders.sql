@@ -564,12 +564,6 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	)
 $$;
 
--- Returns whether an account or its kin have any online order; see above for the role.
-CREATE OR REPLACE FUNCTION trib.has_online_orders(of uuid) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-	SELECT EXISTS (SELECT FROM crm.online_order WHERE account = ANY (trib.kin(of)))
-$$;
-
 -- ---- suggestions ----
 
 -- Returns whether the member with these accounts wants suggestions from their own purchases. Their last choice for any

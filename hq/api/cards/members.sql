@@ -174,7 +174,7 @@ SELECT {MEMBER_COLUMNS},
 		),
 		-- Null means that there are some, which only trib-crm can decrypt.
 		'survey_answers', trib.survey_answers_of(@account),
-		'online_orders', CASE WHEN NOT trib.has_online_orders(@account) THEN '[]'::json END,
+		'online_orders', CASE WHEN trib.stores_of_online_orders(@account) = '{}' THEN '[]'::json END,
 		'tickets', CASE WHEN NOT trib.has_tickets(@account) THEN '[]'::json END,
 		'follow_ups', CASE WHEN NOT trib.has_follow_ups(@account) THEN '[]'::json END
 	)

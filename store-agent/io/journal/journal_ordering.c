@@ -109,6 +109,16 @@ int journal_forget_online_orders(struct journal *j, int64_t now_ms)
 	return journal_write(j, st);
 }
 
+int journal_forget_order_notes(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES])
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_ONLINE_ORDER_DROP_NOTES);
+	char account[ACCOUNT_TEXT_BYTES];
+
+	account_format(id, account);
+	journal_bind_text(st, 1, account);
+	return journal_write(j, st);
+}
+
 int64_t journal_refunded_of_earlier(struct journal *j, uint32_t incarnation, uint64_t seq)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ONLINE_ORDER_REFUNDED);

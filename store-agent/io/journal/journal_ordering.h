@@ -33,6 +33,9 @@ int MUST_CHECK journal_put_online_order(struct journal *j, const struct online_o
 /* Delete the orders that have ended long ago, with their notes. */
 int MUST_CHECK journal_forget_online_orders(struct journal *j, int64_t now_ms);
 
+/* Delete the notes of an account's orders. Older pages stay in the WAL until journal_empty_wal(). */
+int MUST_CHECK journal_forget_order_notes(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES]);
+
 /* The fen that this host knows to be refunded of an earlier incarnation's sale. */
 int64_t journal_refunded_of_earlier(struct journal *j, uint32_t incarnation, uint64_t seq);
 

@@ -6,6 +6,7 @@
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/clock.h"
+#include "store-agent/io/journal/journal_ordering.h"
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink.h"
@@ -258,6 +259,7 @@ static int on_news(struct store *s, const Trib__V1__MemberNews *news)
 	if (news->forgotten.len == ACCOUNT_ID_BYTES &&
 	    (journal_forget_member(s->journal, news->forgotten.data) < 0 ||
 	     found_members_forget(s, news->forgotten.data) < 0 ||
+	     journal_forget_order_notes(s->journal, news->forgotten.data) < 0 ||
 	     journal_put_int(s->journal, IS_IN_WAL, 1) < 0))
 		return ERR_FULL;
 	return journal_put_int(s->journal, IS_BEHIND, 1);

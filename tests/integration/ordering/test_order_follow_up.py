@@ -153,15 +153,26 @@ class Events(OrderCase):
         self.assertEqual((status, answer["error"]["code"]), (409, "online_orders_open"))
 
     def test_an_erased_member_s_order_keeps_neither_account_nor_note(self):
-        customer = self.fill(self.member_with())
-        order = self.placed(customer, note="少冰", tender="wechat")
-        self.board.hand_over(order)
+        """Store 0102 is not the member's home, and not the first of its region."""
+        customer = self.fill(self.member_with(store="0102"))
+        order = self.placed(customer, note="花生过敏", tender="wechat")
+        other = self.placed(self.fill(self.member_with(store="0102")), note="少冰", tender="wechat")
+        for served in (order, other):
+            self.boards["0102"].hand_over(served)
+
+        def host_has(note):
+            files = pathlib.Path(self.chain.store("0102")["data"]).glob("journal.db*")
+            return any(note.encode() in file.read_bytes() for file in files)
+
+        self.assertTrue(host_has("花生过敏"))
 
         status, answer = self.call("POST", f"/v1/accounts/{customer.member['account']}/member/forget",
                                    {"reason": "a test"})
 
         self.assertLess(status, 300, answer)
         wait_until(lambda: self.copy(order, "account IS NULL AND note IS NULL") == "t")
+        wait_until(lambda: not host_has("花生过敏"))
+        self.assertTrue(host_has("少冰"))
 
 
 @pytest.mark.extended
