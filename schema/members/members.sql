@@ -295,10 +295,10 @@ BEGIN
 END
 $$;
 
--- Returns the stores in which an account or its kin have ordered online. HQ has no right on `crm`.
-CREATE OR REPLACE FUNCTION trib.stores_of_online_orders(of uuid) RETURNS integer[]
+-- Returns the online orders of an account and its kin. HQ has no right on `crm`.
+CREATE OR REPLACE FUNCTION trib.online_orders_of(of uuid) RETURNS TABLE (store integer, is_open boolean)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-	SELECT ARRAY(SELECT DISTINCT node FROM crm.online_order WHERE account = ANY ((SELECT trib.kin(of))::uuid[]))
+	SELECT node, ask_at IS NOT NULL FROM crm.online_order WHERE account = ANY ((SELECT trib.kin(of))::uuid[])
 $$;
 
 -- Does one account's part of an erasure: deletes what was entered for it, or locks that away for `years` if these are
@@ -326,7 +326,7 @@ CREATE OR REPLACE FUNCTION trib.erase_record(of uuid, years integer) RETURNS voi
 		UNION
 		SELECT store FROM trib.second_opening WHERE account = of
 		UNION
-		SELECT unnest(trib.stores_of_online_orders(of))
+		SELECT store FROM trib.online_orders_of(of)
 	) s(store)
 	WHERE store > 0
 	ON CONFLICT DO NOTHING;

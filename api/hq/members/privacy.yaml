@@ -147,7 +147,7 @@ paths:
       summary: Forget a member in the whole chain, with all merged accounts; money and cards stay
       description: >-
         Refused as `value_without_card` while an account is closed or has no card, and has value or waits for
-        finance to pay it.
+        finance to pay it, and as `online_orders_open` while the member has an open online order.
       x-title: [删除会员资料, Erase the member]
       x-rights: [change_cards]
       x-handler: call_forget_member

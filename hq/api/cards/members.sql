@@ -174,7 +174,7 @@ SELECT {MEMBER_COLUMNS},
 		),
 		-- Null means that there are some, which only trib-crm can decrypt.
 		'survey_answers', trib.survey_answers_of(@account),
-		'online_orders', CASE WHEN trib.stores_of_online_orders(@account) = '{}' THEN '[]'::json END,
+		'online_orders', CASE WHEN NOT EXISTS (SELECT FROM trib.online_orders_of(@account)) THEN '[]'::json END,
 		'tickets', CASE WHEN NOT trib.has_tickets(@account) THEN '[]'::json END,
 		'follow_ups', CASE WHEN NOT trib.has_follow_ups(@account) THEN '[]'::json END
 	)
@@ -183,7 +183,12 @@ WHERE a.account = @account;
 
 -- name: erasure_obstacle(account)
 -- Only the record leads to an account that is closed, or has no card: its number ends in NONE. State 2 is `replaced`.
-SELECT 'value_without_card' AS error
+-- An open order must keep its note, which may name an allergy.
+SELECT 'online_orders_open' AS error
+FROM trib.online_orders_of(@account::uuid)
+WHERE is_open
+UNION
+SELECT 'value_without_card'
 WHERE (
 		NOT EXISTS (SELECT FROM trib.cards_of(@account::uuid) WHERE state <> 2 AND masked NOT LIKE '%NONE')
 		OR (SELECT status = 'closed' FROM trib.account WHERE account = trib.root(@account::uuid))

@@ -157,8 +157,12 @@ class Events(OrderCase):
         customer = self.fill(self.member_with(store="0102"))
         order = self.placed(customer, note="花生过敏", tender="wechat")
         other = self.placed(self.fill(self.member_with(store="0102")), note="少冰", tender="wechat")
+        forget = f"accounts/{customer.member['account']}/member/forget"
+        refusal = self.call("POST", f"/v1/{forget}", {"reason": "a test"})[1]
+        self.assertEqual(refusal["error"]["code"], "online_orders_open")
         for served in (order, other):
             self.boards["0102"].hand_over(served)
+        order.wait("Collected All orders")
 
         def host_has(note):
             files = pathlib.Path(self.chain.store("0102")["data"]).glob("journal.db*")
@@ -166,10 +170,8 @@ class Events(OrderCase):
 
         self.assertTrue(host_has("花生过敏"))
 
-        status, answer = self.call("POST", f"/v1/accounts/{customer.member['account']}/member/forget",
-                                   {"reason": "a test"})
+        self.hq(forget)
 
-        self.assertLess(status, 300, answer)
         wait_until(lambda: self.copy(order, "account IS NULL AND note IS NULL") == "t")
         wait_until(lambda: not host_has("花生过敏"))
         self.assertTrue(host_has("少冰"))
