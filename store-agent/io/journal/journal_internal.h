@@ -532,11 +532,13 @@
 	X(ONLINE_ORDER_ENDED, "SELECT * FROM online_order INDEXED BY online_order_ended "          \
 			      "WHERE state > 3 AND sale_seq > 0 ORDER BY ended_ms DESC LIMIT 100") \
 	X(ONLINE_ORDER_PUT,                                                                        \
-	  "REPLACE INTO online_order VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, "  \
-	  "?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24, ?25, ?26, ?27, "            \
-	  "coalesce(?28, (SELECT data FROM online_order WHERE number = ?1), '{}'))")               \
-	X(ONLINE_ORDER_DROP_NOTES, "UPDATE online_order SET data = json_remove(data, '$.note') "   \
-				   "WHERE json_extract(data, '$.account') = ?1")                   \
+	  "REPLACE INTO online_order SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, "   \
+	  "?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24, ?25, ?26, ?27, data, "      \
+	  "iif(data ->> 'note' <> '', data ->> 'account', NULL) FROM (SELECT "                     \
+	  "coalesce(?28, (SELECT data FROM online_order WHERE number = ?1), '{}') AS data)")       \
+	X(ONLINE_ORDER_DROP_NOTES,                                                                 \
+	  "UPDATE online_order SET data = json_remove(data, '$.note'), note_account = NULL "       \
+	  "WHERE note_account = ?1")                                                               \
 	X(ONLINE_ORDER_ANY_ENDED, "SELECT 1 FROM online_order WHERE state > 3 LIMIT 1")            \
 	X(ONLINE_ORDER_FORGET,                                                                     \
 	  "DELETE FROM online_order INDEXED BY online_order_ended WHERE state > 3 AND "            \

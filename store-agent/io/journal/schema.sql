@@ -494,7 +494,8 @@ CREATE INDEX payment_of_order ON payment (order_no);
 CREATE INDEX payment_open ON payment (at_ms) WHERE state <= 2;
 CREATE INDEX payment_voided ON payment (voided_lane, voided_seq) WHERE voided_lane > 0;
 
--- online_order: as in struct online_order (online_order.h), with the `data` of journal_ordering.h.
+-- online_order: as in struct online_order (online_order.h), with the `data` of journal_ordering.h. `note_account` is
+-- the account in that, if it has a note too.
 CREATE TABLE online_order (
   number TEXT NOT NULL UNIQUE,
   reason TEXT NOT NULL,
@@ -523,11 +524,13 @@ CREATE TABLE online_order (
   refunded INTEGER NOT NULL,
   points_used INTEGER NOT NULL,
   points_earned INTEGER NOT NULL,
-  data TEXT NOT NULL
+  data TEXT NOT NULL,
+  note_account TEXT
 ) STRICT;
 CREATE INDEX online_order_open ON online_order (pickup_ms) WHERE state <= 3;
 CREATE INDEX online_order_unreported ON online_order (confirmed_ms) WHERE reported <> version;
 CREATE INDEX online_order_ended ON online_order (ended_ms) WHERE state > 3;
+CREATE INDEX online_order_with_note ON online_order (note_account) WHERE note_account IS NOT NULL;
 CREATE INDEX online_order_of_sale ON online_order (sale_seq);
 CREATE INDEX online_order_of_pickup_day ON online_order (pickup_day);
 CREATE INDEX online_order_of_sale_day ON online_order (sale_day);
