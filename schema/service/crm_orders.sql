@@ -397,8 +397,9 @@ BEGIN
 		number, node, incarnation, store, account, created_at, lines, is_gift, is_later, ask_at, shelf, payable
 	)
 	VALUES (
-		s.number, s.node, s.incarnation, s.store, s.account, s.sold_at, coalesce(s.lines, '[]'), s.is_gift,
-		s.is_later, at, s.shelf, s.payable
+		s.number, s.node, s.incarnation, s.store,
+		CASE WHEN NOT book.is_forgotten(s.account) THEN s.account END, -- a restore repeats erasures first
+		s.sold_at, coalesce(s.lines, '[]'), s.is_gift, s.is_later, at, s.shelf, s.payable
 	)
 	ON CONFLICT (number) DO NOTHING;
 

@@ -198,6 +198,27 @@ class Restores(CakeCase):
 
 @pytest.mark.extended
 class RestoredChoices(OrderCase):
+    def restore(self, dump):
+        self.chain.kill(self.chain.crm())
+        self.chain.restore(dump)
+        self.chain.start(self.chain.crm())
+
+    def test_an_erased_member_s_order_comes_back_without_the_account(self):
+        customer = self.fill(self.member_with())
+        self.chain.wait_at_rest()
+        dump = self.chain.dump()
+        order = self.placed(customer, tender="wechat")
+        self.board.hand_over(order)
+        order.wait("Collected All orders")
+        forget = f"/v1/accounts/{customer.member['account']}/member/forget"
+        self.assertEqual(self.call("POST", forget, {"reason": "a test"})[0], 200)
+
+        self.restore(dump)
+        self.chain.wait_books()
+
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM crm.online_order WHERE number = '{order.number}'"))
+        wait_until(lambda: self.copy(order, "account IS NULL") == "t")
+
     def test_a_restore_undoes_no_choice_about_suggestions(self):
         stops, resumes = self.member_with(), self.member_with()
         resumes.visitor.post("/menu/suggestions", personal="off")
@@ -206,9 +227,7 @@ class RestoredChoices(OrderCase):
         stops.visitor.post("/menu/suggestions", personal="off")
         resumes.visitor.post("/menu/suggestions", personal="on")
 
-        self.chain.kill(self.chain.crm())
-        self.chain.restore(dump)
-        self.chain.start(self.chain.crm())
+        self.restore(dump)
 
         def wants(customer):
             return self.call("GET", f"/v1/crm/accounts/{customer.member['account']}/orders")[1].get("wants_suggestions")
