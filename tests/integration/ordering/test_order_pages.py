@@ -23,7 +23,7 @@ class InChromium(OrderCase):
             jpeg = base64.b64encode(pathlib.Path(TOP, f"deploy/trial/sample/pictures/{name}.jpg").read_bytes()).decode()
             assert cls.call("POST", "/v1/article-details", {"sku": sku, "small": jpeg, "large": jpeg})[0] == 200
 
-    def test_a_guest_who_signs_in_at_the_checkout_keeps_the_bag_and_the_note(self):
+    def test_a_guest_who_signs_in_at_the_checkout_keeps_the_bag_and_the_note_until_signing_out(self):
         phone, member = open_browser(self.chain, self.addCleanup, Phone), self.card(10000)
         phone.begin(f"{self.public}/menu", "en")
         phone.driver.add_cookie({"name": "cart", "value": self.fill(self.customer()).visitor.cookies["cart"]})
@@ -40,6 +40,11 @@ class InChromium(OrderCase):
 
         self.assertRegex(phone.text, "Latte.*Croissant.*¥100 available")
         self.assertEqual(phone.find("[name=note]").get_attribute("value"), "少冰")
+
+        phone.driver.get(f"{self.public}/me")
+        phone.submit("/sign-out")
+        phone.driver.get(f"{self.public}/checkout")
+        self.assertEqual(phone.find("[name=note]").get_attribute("value"), "")
 
     def test_ordering_again_takes_two_taps_and_the_console_shows_the_orders(self):
         phone, customer = open_browser(self.chain, self.addCleanup, Phone), self.fill(self.silver(coupon=False))

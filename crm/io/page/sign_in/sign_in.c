@@ -185,6 +185,8 @@ static void on_signed_out(struct page_request *r, const PGresult *rows)
 	(void)rows;
 	page_set_cookie(r, "");
 	pass_drop(r);
+	http_reply_header(r->req, "Clear-Site-Data",
+			  "\"storage\""); /* the draft of an order's note */
 	wechat_redirect_home(r);
 }
 
