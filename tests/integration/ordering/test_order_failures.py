@@ -14,6 +14,7 @@ from order_case import RULES, SHELF, Checkout, Order, OrderCase
 from saved_machine import SavedMachine
 
 CAKE, ORDERS = 18810, int(os.environ.get("TRIB_TEST_ORDERS", "0"))
+ROUND = 400  # of Kills' orders, since a quarter of an hour takes at most 500
 FAULTS = {"store-0101": ("store.online_order_created", "store.online_order_with_entry", "store.online_order_moved",
                          "store.online_orders_answered", "store.after_commit", "store.payment_answered"),
           "hq": ("hq.orders_answered", "hq.payment_answered", "hq.after_commit"),
@@ -323,8 +324,8 @@ class Kills(OrderCase):
 
     def test_case_19_no_kill_loses_or_repeats_money_or_an_order(self):
         rng, points = random.Random(seeds()[0]), [(name, point) for name, its in FAULTS.items() for point in its]
-        share = -(-ORDERS // len(points))
-        members = [self.card(500000) for _ in range(4 + share // 8)]  # each has at most 100 orders a day
+        rounds = -(-ORDERS // len(points) // ROUND)
+        members = [self.card(500000) for _ in range(4 + ORDERS // 25)]  # a session may send 50 forms a day
         customers = [self.customer(member) for member in members]
         for customer in customers:
             customer.tenders = ("balance", "balance", "wechat", "alipay")
@@ -335,8 +336,8 @@ class Kills(OrderCase):
                 self.chain.start(node)  # it may die before it is ready
             self.shop(customers, rng, lambda _, n=name: not self.chain.process(n).pid)
             self.chain.start(node)
-            self.shop(customers, rng, lambda made: made >= share)
-            if share:  # a quarter of an hour takes at most 500 orders
+            for _ in range(rounds):
+                self.shop(customers, rng, lambda made: made * rounds * len(points) >= ORDERS)
                 self.pass_time(900)
 
         self.pass_time(400)
