@@ -67,7 +67,7 @@ class Menu(ConsoleCase):
         paths = [path for _, _, paths in menu for path in paths]
 
         self.assertEqual({title: sections for title, sections, _ in menu if title in ("订单", "商品", "会员", "营销")}, {
-            "订单": ["交易明细", "预约", "支付与退款"], "商品": ["全部商品", "分类与做法", "库存"],
+            "订单": ["交易明细", "线上点单", "预约", "支付与退款"], "商品": ["全部商品", "分类与做法", "库存"],
             "会员": ["全部会员", "等级与积分", "次卡与付费会员", "反馈与回访"],
             "营销": ["优惠", "定向营销", "消息", "海报与品牌"]})
         self.assertEqual(set(helps) - set(paths), {"/security", "/complaints", "/reports/articles"})
