@@ -121,7 +121,7 @@ class Load(PageCase):
             status, body = await connection.get(path, headers)
         self.assertEqual(status, 200, path)
         if path == "/":
-            self.assertRegex(body.decode(), r'王小明.*data-code="\d{48}((?!0{8})\d{8}){2}".*</i>5\.00')
+            self.assertRegex(body.decode(), r'王小明.*data-code="\d{48}((?!0{8})\d{8}){2}".*¥</i>5<')
         return time.monotonic() - due
 
     async def ask_all(self, visitors):
