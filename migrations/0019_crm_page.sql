@@ -33,6 +33,7 @@ CREATE TABLE crm.session (
 	opened_at timestamptz NOT NULL DEFAULT now(),
 	last_decision bigint NOT NULL, -- book.last_card_decision() at its code, or before its last proof
 	is_by_wechat boolean NOT NULL DEFAULT false, -- a link has opened it, and no code (MC9)
+	shell_user bytea,              -- the keyed hash of the openid whose number has opened it, and no code (MP7)
 	ends_at timestamptz NOT NULL,
 	referrer uuid,                 -- whose code its registration form has had
 	posts_on date,
@@ -49,6 +50,7 @@ CREATE TABLE crm.sign_in (
 	account uuid,                  -- null: it has not succeeded
 	last_decision bigint NOT NULL, -- as in crm.session
 	stamp bytea,                   -- book.credential_stamp() when WeChat was linked
+	shell_user bytea,              -- as in crm.session; the row counts only for sessions with the same value
 	recipient bytea NOT NULL
 );
 CREATE INDEX ON crm.sign_in (recipient);

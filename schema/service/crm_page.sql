@@ -9,6 +9,7 @@
 --         response depends on whether a number has an account.
 --   CR17  A code alone gives no access to an account, unless its number has signed in to that account within 90 days.
 --         Five wrong PINs or digits lock a number for a day. book.is_same_member() ends sessions and those 90 days.
+--         SMS codes and each user of the mini-programme have their own 90 days (MP7).
 
 -- Notes a new code, unless a limit forbids it. Returns null, or the limit: `minute`, `recipient` or `address`. One
 -- connection makes all these calls, so they need no lock.
@@ -103,7 +104,9 @@ $$;
 -- that form if `is_post`. A merge into another account ends a session, because that account may have another number.
 -- `has_link` says that WeChat signs in to the account. A session that it has opened ends with that link (MC9).
 CREATE OR REPLACE FUNCTION crm.use_session(cookie bytea, is_post boolean, at timestamptz)
-RETURNS TABLE (account uuid, may_post boolean, is_by_wechat boolean, has_link boolean, account_mac bytea)
+RETURNS TABLE (
+	account uuid, may_post boolean, is_by_wechat boolean, shell_user bytea, has_link boolean, account_mac bytea
+)
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	s crm.session;
@@ -133,6 +136,7 @@ BEGIN
 	account := s.account;
 	account_mac := s.account_mac;
 	is_by_wechat := s.is_by_wechat;
+	shell_user := s.shell_user;
 	RETURN NEXT;
 END
 $$;
@@ -152,6 +156,14 @@ BEGIN
 END
 $$;
 
+-- Returns the sign-ins that count for a session: those of its number, made in the same way (MP7).
+CREATE OR REPLACE FUNCTION crm.earlier_sign_ins(cookie bytea) RETURNS SETOF crm.sign_in LANGUAGE sql STABLE AS $$
+	SELECT i.*
+	FROM crm.session s
+	JOIN crm.sign_in i ON i.recipient = s.recipient AND i.shell_user IS NOT DISTINCT FROM s.shell_user
+	WHERE s.token = cookie AND i.account IS NOT NULL
+$$;
+
 -- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null. The
 -- sign-in has the time of the session's first one, because only then did the browser show that it has the number.
 -- Only a proof moves `last_decision` forward, so a repeated registration does not get past a block.
@@ -163,6 +175,7 @@ LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
 DECLARE
 	number bytea;
+	its_user bytea;
 	began timestamptz;
 	decision bigint;
 BEGIN
@@ -173,17 +186,18 @@ BEGIN
 			(SELECT i.last_decision FROM crm.sign_in i WHERE i.id = attempt),
 			(
 				SELECT least(s.last_decision, max(i.last_decision))
-				FROM crm.sign_in i
-				WHERE i.recipient = s.recipient AND book.remaining_account(i.account) = to_account
+				FROM crm.earlier_sign_ins(cookie) i
+				WHERE book.remaining_account(i.account) = to_account
 			)
 		)
 	WHERE s.token = cookie
-	RETURNING s.recipient, s.ends_at - interval '30 days', s.last_decision
-	INTO number, began, decision;
+	RETURNING s.recipient, s.shell_user, s.ends_at - interval '30 days', s.last_decision
+	INTO number, its_user, began, decision;
 
-	DELETE FROM crm.sign_in i WHERE i.id = attempt OR (i.recipient = number AND i.account = to_account);
-	INSERT INTO crm.sign_in (at, account, recipient, last_decision)
-	SELECT began, to_account, number, decision
+	DELETE FROM crm.sign_in i
+	WHERE i.id = ANY (attempt || ARRAY(SELECT e.id FROM crm.earlier_sign_ins(cookie) e WHERE e.account = to_account));
+	INSERT INTO crm.sign_in (at, account, recipient, shell_user, last_decision)
+	SELECT began, to_account, number, its_user, decision
 	WHERE number IS NOT NULL;
 	PERFORM crm.log_sign_in(to_account, CASE WHEN attempt IS NULL THEN 'code' ELSE 'proof' END, address, at)
 	WHERE number IS NOT NULL;
@@ -228,16 +242,16 @@ BEGIN
 END
 $$;
 
--- Returns the accounts that HQ has found for a number, each with what the number has done about it. `found` is
--- [{"account", "pair"}]; `pair` is the recipient of the opt-out "not my account".
-CREATE OR REPLACE FUNCTION crm.accounts_of(number bytea, found jsonb, at timestamptz)
+-- Returns the accounts that HQ has found for a session's number, each with what the number has done about it. `found`
+-- is [{"account", "pair"}]; `pair` is the recipient of the opt-out "not my account".
+CREATE OR REPLACE FUNCTION crm.accounts_of(cookie bytea, found jsonb, at timestamptz)
 RETURNS TABLE (account uuid, pair bytea, signed_in_at timestamptz, is_disowned boolean)
 LANGUAGE sql STABLE AS $$
 	SELECT f.account, f.pair,
 		(
 			SELECT max(i.at)
-			FROM crm.sign_in i
-			WHERE i.recipient = number AND book.remaining_account(i.account) = f.account
+			FROM crm.earlier_sign_ins(cookie) i
+			WHERE book.remaining_account(i.account) = f.account
 				AND i.at BETWEEN accounts_of.at - interval '90 days' AND accounts_of.at
 				AND book.is_same_member(f.account, now(), i.last_decision)
 		),

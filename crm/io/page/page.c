@@ -96,20 +96,36 @@ static void on_block_read(struct page_request *r, const PGresult *rows)
 		"Your card is blocked. Get a new card in a store, or ask our support to end the block.");
 }
 
+static void admit_number(struct page_request *r)
+{
+	enum page_access needed = r->route->access;
+
+	if (needed == ACCESS_NUMBER_BY_SMS_OR_ACCOUNT && r->access == ACCESS_ACCOUNT)
+		r->route->handler(r);
+	else if (r->is_by_wechat)
+		wechat_refuse_session(r);
+	else if (r->shell_user[0] != '\0' && needed != ACCESS_NUMBER_SHOWN)
+		page_ask_for_sms(r);
+	else
+		r->route->handler(r);
+}
+
 static void admit(struct page_request *r)
 {
-	bool needs_sms = r->route->access == ACCESS_NUMBER_BY_SMS;
+	enum page_access needed = r->route->access;
+	bool is_about_number = needed == ACCESS_NUMBER_SHOWN || needed == ACCESS_NUMBER_BY_SMS ||
+			       needed == ACCESS_NUMBER_BY_SMS_OR_ACCOUNT;
 
 	http_set_known(r->req, r->access != ACCESS_NONE);
-	if (r->access == ACCESS_ACCOUNT && r->route->access == ACCESS_ACCOUNT_UNBLOCKED)
+	if (r->access == ACCESS_ACCOUNT && needed == ACCESS_ACCOUNT_UNBLOCKED)
 		page_query(r,
 			   "SELECT book.member_page($1, current_date)->>'is_blocked' = 'true', "
 			   "crm.has_subscriptions()",
 			   1, (const char *const[]){ r->account_hex }, on_block_read);
-	else if (r->access < (needs_sms ? ACCESS_NUMBER : r->route->access))
+	else if (r->access < (is_about_number ? ACCESS_NUMBER : needed))
 		wechat_redirect_home(r);
-	else if (needs_sms && r->is_by_wechat)
-		wechat_refuse_session(r);
+	else if (is_about_number)
+		admit_number(r);
 	else
 		r->route->handler(r);
 }
@@ -135,6 +151,7 @@ static void on_session(struct page_request *r, const PGresult *rows)
 		r->access = ACCESS_NUMBER;
 		r->has_renewals = pg_bool(rows, 0, 2);
 		r->has_ordering = pg_bool(rows, 0, 6);
+		snprintf(r->shell_user, sizeof(r->shell_user), "%s", pg_text(rows, 0, 7));
 		r->has_cart = r->has_ordering && cart_has_lines(r);
 	}
 	if (PQntuples(rows) > 0 && read_account(r, rows)) {
@@ -153,7 +170,8 @@ static void use_session(struct page_request *r)
 {
 	static const char sql[] =
 		"SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
-		" is_by_wechat, has_link, account_mac, book.has_ordering() FROM crm.use_session($1, $2, $3)";
+		" is_by_wechat, has_link, account_mac, book.has_ordering(), shell_user"
+		" FROM crm.use_session($1, $2, $3)";
 	struct page_hash hash = page_session_hash(r);
 	const char *const values[] = { hash.text, is_post(r) ? "t" : "f", r->now };
 

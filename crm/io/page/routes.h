@@ -19,12 +19,12 @@ struct page_route {
 	X("GET", "/code", page_show_code, ACCESS_NONE) \
 	X("POST", "/code", page_check_code, ACCESS_NONE) \
 	X("GET", "/mini", page_enter_from_shell, ACCESS_NONE) \
-	X("GET", "/proof", page_show_proof, ACCESS_NUMBER_BY_SMS) \
-	X("POST", "/proof", page_check_proof, ACCESS_NUMBER_BY_SMS) \
+	X("GET", "/proof", page_show_proof, ACCESS_NUMBER_SHOWN) \
+	X("POST", "/proof", page_check_proof, ACCESS_NUMBER_SHOWN) \
 	X("GET", "/not-mine", page_show_not_mine, ACCESS_NUMBER_BY_SMS) \
 	X("POST", "/not-mine", page_disown, ACCESS_NUMBER_BY_SMS) \
 	X("GET", "/help", page_show_help, ACCESS_NONE) \
-	X("POST", "/help", page_ask_for_help, ACCESS_NUMBER_BY_SMS) \
+	X("POST", "/help", page_ask_for_help, ACCESS_NUMBER_SHOWN) \
 	X("POST", "/sign-out", page_sign_out, ACCESS_NONE) \
 	X("GET", "/pass", page_show_pass, ACCESS_ACCOUNT_UNBLOCKED) \
 	X("POST", "/pass", page_get_pass, ACCESS_ACCOUNT_UNBLOCKED) \
@@ -36,8 +36,8 @@ struct page_route {
 	X("POST", "/block", page_block_card, ACCESS_ACCOUNT) \
 	X("GET", "/stores", page_show_stores, ACCESS_NONE) \
 	X("GET", "/terms", page_show_terms, ACCESS_NONE) \
-	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
-	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
+	X("GET", "/messages", page_show_messages, ACCESS_NUMBER_BY_SMS_OR_ACCOUNT) \
+	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER_BY_SMS_OR_ACCOUNT) \
 	X("GET", "/referral", page_show_referral, ACCESS_ACCOUNT) \
 	X("GET", "/benefits", page_show_benefits, ACCESS_ACCOUNT) \
 	X("GET", "/tiers", page_show_tiers, ACCESS_ACCOUNT) \
@@ -104,9 +104,9 @@ struct page_route {
 	X("GET", "/cancellations", page_list_cancellations, ACCESS_ACCOUNT) \
 	X("GET", "/cancel", page_show_cancellation, ACCESS_ACCOUNT_UNBLOCKED) \
 	X("POST", "/cancel", page_cancel, ACCESS_ACCOUNT_UNBLOCKED) \
-	X("GET", "/renewal", page_serve_renewal, ACCESS_NUMBER) \
+	X("GET", "/renewal", page_serve_renewal, ACCESS_NUMBER_BY_SMS_OR_ACCOUNT) \
 	X("POST", "/renewal", page_serve_renewal, ACCESS_ACCOUNT) \
-	X("POST", "/renewal/cancel", page_serve_renewal, ACCESS_NUMBER) \
+	X("POST", "/renewal/cancel", page_serve_renewal, ACCESS_NUMBER_BY_SMS_OR_ACCOUNT) \
 	X("GET", "/tickets", page_show_tickets, ACCESS_ACCOUNT) \
 	X("POST", "/tickets", page_open_ticket, ACCESS_ACCOUNT) \
 	X("GET", "/ticket", page_show_ticket, ACCESS_ACCOUNT) \
@@ -136,8 +136,12 @@ page_handler page_watch_account;
 /* Ask HQ for the accounts of the request's number. `next` gets the row of the statement `accounts` in sign_in.sql. */
 void page_find_accounts(struct page_request *r, page_rows_handler *next);
 
-/* Give the browser a session of `phone`, which it has just proved, and send it to the first page. */
-page_handler page_open_session;
+/* Give the browser a session of `phone`, which it has just proved, and send it to the first page. `shell_user` is NULL
+ * after an SMS code. Otherwise it is the page_hash() of the openid for which WeChat has named the number (MP7). */
+void page_open_session(struct page_request *r, const char *shell_user);
+
+/* Reply with a button that replaces the session by an SMS code for its number. */
+page_handler page_ask_for_sms;
 
 /* Inside the shell, write the button that signs in by WeChat's phone number. */
 void page_offer_shell_sign_in(struct page_request *r);

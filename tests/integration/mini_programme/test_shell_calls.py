@@ -63,7 +63,7 @@ class Calls(ShellCase):
         codes = {"code": self.wechat.login_code(own.openid),
                  "phone": self.wechat.phone_code(own.openid, member["phone"])}
         own.get("/mini?" + urllib.parse.urlencode({**codes, "state": state}))
-        own.post("/proof", pin=PIN)  # from now on the number alone opens the account
+        own.post("/proof", pin=PIN)
 
         self.enter(thief, **codes, state=native_page(thief.get("/"))["state"])
         self.enter(thief, phone=codes["phone"], state=native_page(thief.get("/"))["state"])

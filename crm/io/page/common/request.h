@@ -18,15 +18,18 @@
 #define PAGE_CODE_BYTES 7
 #define PAGE_BROWSER_DIGITS 16
 #define PAGE_OPENID_MAX 128
+#define PAGE_HASH_BYTES 35
 #define PAGE_WECHAT_SCRIPT "https://res.wx.qq.com/open/js/jweixin-1.3.2.js"
 #define PAGE_REASON "会员自助 By the member" /* of the changes at HQ */
 
 enum page_access {
 	ACCESS_NONE,
-	ACCESS_NUMBER, /* the browser has entered the right code for `phone` */
+	ACCESS_NUMBER, /* the browser has entered the right code for `phone`, or WeChat has named that number */
 	ACCESS_ACCOUNT, /* and is signed in to `account` */
 	ACCESS_ACCOUNT_UNBLOCKED, /* only of a route: and one of the account's cards is not blocked */
-	ACCESS_NUMBER_BY_SMS, /* only of a route: ACCESS_NUMBER, and not by WeChat (MC9) */
+	ACCESS_NUMBER_SHOWN, /* only of a route: ACCESS_NUMBER, and not by a link to WeChat (MC9) */
+	ACCESS_NUMBER_BY_SMS, /* only of a route: nor by the shell (MP7) */
+	ACCESS_NUMBER_BY_SMS_OR_ACCOUNT, /* only of a route */
 	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
@@ -72,6 +75,7 @@ struct page_request {
 	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
 	bool has_wechat_link; /* WeChat signs in to `account` */
 	bool is_by_wechat; /* the session has not shown that it has `phone` (MC9) */
+	char shell_user[PAGE_HASH_BYTES]; /* or "": the WeChat user who has or had `phone` (MP7) */
 	char payer[PAGE_OPENID_MAX + 1]; /* in the shell: the mini-programme's openid; else "" */
 	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
 
@@ -119,7 +123,7 @@ struct page_request {
 
 /* A keyed hash as the text of a bytea. */
 struct page_hash {
-	char text[35];
+	char text[PAGE_HASH_BYTES];
 };
 struct page_hash page_hash(const char *purpose, const char *text);
 

@@ -104,6 +104,13 @@ static void on_signed_in(struct page_request *r, const PGresult *rows)
 		page_redirect_after_opt_outs(r, "/");
 }
 
+static void refuse_second_account(struct page_request *r)
+{
+	page_refuse(
+		r, 409, "此手机号今天已经注册过，请稍后重新登录。",
+		"This number has already been registered today. Please sign in again in a moment.");
+}
+
 static void on_opened(void *ctx, const struct http_result *result)
 {
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
@@ -118,9 +125,7 @@ static void on_opened(void *ctx, const struct http_result *result)
 		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 		page_sign_in(r, r->account_hex, on_signed_in);
 	} else if (strcmp(code, "key_reused") == 0) {
-		page_refuse(
-			r, 409, "此手机号今天已经注册过，请稍后重新登录。",
-			"This number has already been registered today. Please sign in again in a moment.");
+		refuse_second_account(r);
 	} else {
 		page_fail(r, hq_client_why(result, why, sizeof(why)));
 	}
@@ -128,10 +133,11 @@ static void on_opened(void *ctx, const struct http_result *result)
 }
 
 /* HQ learns of a new account only a moment later. So the key is the same for all of a number's attempts on a day, in
- * any browser, and a second attempt gets the account of the first. */
+ * any browser, and a second attempt gets the account of the first. ONLINE does not compare their PINs, so each user of
+ * the mini-programme has another key (MP7). */
 static void open_account(struct page_request *r)
 {
-	char pin[PIN_MAX + 1], attempt[64], store[STORE_CODE_MAX];
+	char pin[PIN_MAX + 1], attempt[64 + sizeof(r->shell_user)], store[STORE_CODE_MAX];
 	json_t *member = json_copy(r->kept);
 
 	(void)page_field(r, "pin", pin, sizeof(pin)); /* page_register() has checked it */
@@ -140,7 +146,7 @@ static void open_account(struct page_request *r)
 	(void)json_object_set_new(member, "notice_version", json_integer(r->notice_version));
 	if (page_has(r, "consent", "yes"))
 		(void)json_object_set_new(member, "consent", html_consent(r));
-	snprintf(attempt, sizeof(attempt), "%s %.10s", r->phone, r->now);
+	snprintf(attempt, sizeof(attempt), "%s %.10s%s", r->phone, r->now, r->shell_user);
 	page_call_store(r, "/v1/cards", contact_key_hash("registration", attempt).hex,
 			json_pack("{s:o, s:s, s:s*}", "member", member, "pin", pin, "home_store",
 				  store[0] != '\0' ? store : NULL),
@@ -171,10 +177,12 @@ static void on_stores(struct page_request *r, const PGresult *stores)
 
 static void on_accounts(struct page_request *r, const PGresult *rows)
 {
-	if (pg_null(rows, 0, ACCOUNTS_KNOWN) && pg_null(rows, 0, ACCOUNTS_UNPROVED))
-		stores_read_choices(r, on_stores);
-	else
+	if (!pg_null(rows, 0, ACCOUNTS_KNOWN) || !pg_null(rows, 0, ACCOUNTS_UNPROVED))
 		page_redirect(r, "/");
+	else if (pg_bool(rows, 0, ACCOUNTS_IS_OPENING))
+		refuse_second_account(r);
+	else
+		stores_read_choices(r, on_stores);
 }
 
 void page_register(struct page_request *r)

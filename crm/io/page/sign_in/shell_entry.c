@@ -97,7 +97,7 @@ static void on_phone(void *ctx, struct provider_response response, const json_t 
 	(void)response;
 	if (!r->d->workers.is_stopped &&
 	    read_number(json_object_get(answer, "phone_info"), r->phone))
-		page_open_session(r);
+		page_open_session(r, page_hash("shell_user", r->payer).text);
 	else
 		leave(r);
 }

@@ -88,13 +88,14 @@ static void on_hq_reached(struct page_request *r, json_t *answer)
 	code_add(r, r->phone, on_code_added);
 }
 
-/* The button that asks again keeps the cookie's number. */
+/* The buttons that ask again, or instead of WeChat, keep the cookie's number. */
 static bool read_number(struct page_request *r)
 {
 	char typed[MEMBER_PHONE_TYPED_MAX + 1];
 
-	return page_has(r, "again", "yes") || (page_field(r, "phone", typed, sizeof(typed)) &&
-					       member_phone_parse(typed, r->phone) == 0);
+	return page_has(r, "again", "yes") || page_has(r, "instead", "yes") ||
+	       (page_field(r, "phone", typed, sizeof(typed)) &&
+		member_phone_parse(typed, r->phone) == 0);
 }
 
 /* Nothing here asks whether the number has an account (CR16). The call to HQ only shows that HQ runs. */
@@ -109,6 +110,26 @@ void page_send_code(struct page_request *r)
 	} else {
 		page_call_hq(r, "GET", "/v1/crm/chain", NULL, on_hq_reached);
 	}
+}
+
+static void add_sms_button(struct page_request *r)
+{
+	html_button(r, "/sign-in", "instead", "yes",
+		    tr(r, "获取短信验证码", "Send me an SMS code"));
+}
+
+void page_ask_for_sms(struct page_request *r)
+{
+	html(r, "<section><p>");
+	html(r,
+	     tr(r, "此操作需要先通过短信验证手机号 %s。",
+		"For this, first confirm the number %s by SMS."),
+	     masked(r).text);
+	html(r, "</p>");
+	add_sms_button(r);
+	html(r, "</section>");
+	html_back(r);
+	page_reply(r, tr(r, "验证手机号", "Confirm your number"));
 }
 
 /* ---- the code ---- */
@@ -161,12 +182,12 @@ static void log_wrong_code(const struct page_request *r)
 }
 
 /* The session gets a new cookie, because somebody else may know the earlier one. */
-void page_open_session(struct page_request *r)
+void page_open_session(struct page_request *r, const char *shell_user)
 {
 	page_set_session_cookie(r);
-	page_query(r, open_session_sql, 3,
+	page_query(r, open_session_sql, 4,
 		   (const char *const[]){ page_session_hash(r).text, page_number_hash(r).text,
-					  r->now },
+					  shell_user, r->now },
 		   go_home);
 }
 
@@ -175,7 +196,7 @@ static void on_code_tried(struct page_request *r, const PGresult *rows)
 	if (strcmp(pg_text(rows, 0, 0), "wrong") == 0)
 		log_wrong_code(r);
 	if (code_check_tried(r, rows))
-		page_open_session(r);
+		page_open_session(r, NULL);
 	else
 		page_show_code(r);
 }
@@ -228,7 +249,7 @@ static void on_accounts_found(struct page_request *r, json_t *answer)
 	}
 	text = provider_dump(found);
 	page_query(r, accounts_sql, 3,
-		   (const char *const[]){ page_number_hash(r).text, text, r->now }, r->on_rows);
+		   (const char *const[]){ page_session_hash(r).text, text, r->now }, r->on_rows);
 	free(text);
 }
 
@@ -330,6 +351,13 @@ void page_show_proof(struct page_request *r)
 	html_end_form(r, tr(r, "确认", "Continue"));
 	html(r, "<a class=\"button minor\" href=/help>%s</a></section>",
 	     tr(r, "忘记密码", "Forgot my PIN"));
+	if (r->shell_user[0] != '\0') {
+		html(r, "<section><p>%s</p>",
+		     tr(r, "90 天内用短信验证码登录过的，也可以只凭验证码登录。",
+			"If you have signed in by SMS within 90 days, a new code is enough."));
+		add_sms_button(r);
+		html(r, "</section>");
+	}
 	add_links(r, "/not-mine", tr(r, "这不是我的账户", "This is not my account"));
 	r->frame.is_tinted = true;
 	page_reply(r, tr(r, "确认身份", "Confirm that it is you"));
