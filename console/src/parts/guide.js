@@ -15,6 +15,9 @@ const anchorOf = heading =>
     .replace(/[^\p{L}\p{N} _-]/gu, '')
     .replaceAll(' ', '-')
 
+/* A browser shows the end of a line as a space. Chinese has one only beside Latin letters and digits. */
+const joinLines = text => text.replace(/(?<=[，。；：、！？）])\n *|(?<=\p{sc=Han})\n *(?!\w)/gu, '')
+
 const TAGS = { paragraph: 'p', strong: 'strong', em: 'em', blockquote: 'blockquote', list_item: 'li' }
 
 /* Makes elements of marked's tokens. `base` is the address of their file, and open(url) follows a link. */
@@ -44,7 +47,7 @@ function render(tokens, base, open) {
       case 'html': // comments, which tests read
         return ''
       default:
-        return token.tokens ? h(TAGS[token.type] ?? 'span', all(token.tokens)) : token.text
+        return token.tokens ? h(TAGS[token.type] ?? 'span', all(token.tokens)) : joinLines(token.text ?? '')
     }
   }
   return all(tokens)

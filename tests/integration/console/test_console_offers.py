@@ -224,6 +224,7 @@ class Offers(ConsoleCase):
         wait_until(lambda: page.js("return document.querySelector('.guide img').naturalWidth"), what="its picture")
         self.assertEqual(page.js("return [...document.querySelectorAll('.guide > p')]"
                                  ".filter(p => p.scrollWidth > p.clientWidth).length"), 0)
+        self.assertNotIn("， ", page.js("return document.querySelector('.guide').innerText"))
         page.click("另一个人", ".guide button")
         page.see("双人审批", ".guide h3")
         page.look("guide-phone", phone=True)
