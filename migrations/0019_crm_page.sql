@@ -58,6 +58,14 @@ CREATE INDEX ON crm.sign_in (account);
 CREATE INDEX ON crm.sign_in (at);
 CREATE UNIQUE INDEX ON crm.sign_in (account) WHERE stamp IS NOT NULL;
 
+-- Who has first sent the registration form for a number on a day. Only they may repeat it (MP7).
+CREATE TABLE crm.registration (
+	day date,
+	recipient bytea,
+	shell_user bytea NOT NULL,     -- as in crm.session, or empty
+	PRIMARY KEY (day, recipient)
+);
+
 -- Each sign-in of the last six months. crm.sign_in has only what decides about the next one.
 CREATE TABLE crm.sign_in_log (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,

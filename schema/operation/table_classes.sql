@@ -74,7 +74,7 @@ CREATE OR REPLACE VIEW trib.table_class AS
 		}'),
 		('crm', 'lost', NULL, '{
 			outbox, enrolment, prediction, joiner, referral_code, code, code_day, session, sign_in,
-			sign_in_log, birthday_change, renewal_attempt
+			sign_in_log, registration, birthday_change, renewal_attempt
 		}'),
 		('crm', 'lost', 'appointments', '{calendar, resource, appointment, reception}'),
 		('crm', 'lost', 'campaigns', '{template, segment, campaign}'),

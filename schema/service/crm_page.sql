@@ -195,7 +195,9 @@ BEGIN
 	INTO number, its_user, began, decision;
 
 	DELETE FROM crm.sign_in i
-	WHERE i.id = ANY (attempt || ARRAY(SELECT e.id FROM crm.earlier_sign_ins(cookie) e WHERE e.account = to_account));
+	WHERE i.id = ANY (attempt || ARRAY(
+		SELECT e.id FROM crm.earlier_sign_ins(cookie) e WHERE e.account = to_account
+	));
 	INSERT INTO crm.sign_in (at, account, recipient, shell_user, last_decision)
 	SELECT began, to_account, number, its_user, decision
 	WHERE number IS NOT NULL;
@@ -252,6 +254,7 @@ LANGUAGE sql STABLE AS $$
 			SELECT max(i.at)
 			FROM crm.earlier_sign_ins(cookie) i
 			WHERE book.remaining_account(i.account) = f.account
+				AND (i.shell_user IS NULL OR i.account = f.account) -- a merge needs a new proof (MP7)
 				AND i.at BETWEEN accounts_of.at - interval '90 days' AND accounts_of.at
 				AND book.is_same_member(f.account, now(), i.last_decision)
 		),
@@ -260,16 +263,19 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Notes an attempt at a PIN or at digits as failed, before HQ compares them, so parallel attempts count too. Returns
--- its row, or null if the number is locked.
-CREATE OR REPLACE FUNCTION crm.begin_proof(number bytea, at timestamptz) RETURNS bigint LANGUAGE sql AS $$
+-- its row, or null if the number is locked. For a sign-in by the shell, 3 failures lock it for 90 days (MP7).
+CREATE OR REPLACE FUNCTION crm.begin_proof(number bytea, at timestamptz, is_by_shell boolean DEFAULT false)
+RETURNS bigint
+LANGUAGE sql AS $$
 	INSERT INTO crm.sign_in (at, recipient, last_decision)
 	SELECT begin_proof.at, number, book.last_card_decision()
 	WHERE (
-		SELECT count(*)
+		SELECT count(*) FILTER (WHERE i.at >= begin_proof.at - interval '1 day') < 5
+			AND (NOT is_by_shell OR count(*) < 3)
 		FROM crm.sign_in i
 		WHERE i.recipient = number AND i.account IS NULL
-			AND i.at BETWEEN begin_proof.at - interval '1 day' AND begin_proof.at
-	) < 5
+			AND i.at BETWEEN begin_proof.at - interval '90 days' AND begin_proof.at
+	)
 	RETURNING id
 $$;
 
@@ -309,6 +315,8 @@ CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
 			LIMIT 10000
 		)) AND NOT crm.has_clock_jumped()
 		RETURNING 1
+	), registrations AS (
+		DELETE FROM crm.registration WHERE day < current_date - 2 AND NOT crm.has_clock_jumped()
 	), logged AS (
 		DELETE FROM crm.sign_in_log
 		WHERE id = ANY (ARRAY(

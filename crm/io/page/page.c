@@ -104,7 +104,7 @@ static void admit_number(struct page_request *r)
 		r->route->handler(r);
 	else if (r->is_by_wechat)
 		wechat_refuse_session(r);
-	else if (r->shell_user[0] != '\0' && needed != ACCESS_NUMBER_SHOWN)
+	else if (page_is_by_shell(r) && needed != ACCESS_NUMBER_SHOWN)
 		page_ask_for_sms(r);
 	else
 		r->route->handler(r);

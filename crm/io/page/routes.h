@@ -137,7 +137,7 @@ page_handler page_watch_account;
 void page_find_accounts(struct page_request *r, page_rows_handler *next);
 
 /* Give the browser a session of `phone`, which it has just proved, and send it to the first page. `shell_user` is NULL
- * after an SMS code. Otherwise it is the page_hash() of the openid for which WeChat has named the number (MP7). */
+ * after an SMS code. Otherwise it is the wechat_openid_hash() of the user whose number it is or was (MP7). */
 void page_open_session(struct page_request *r, const char *shell_user);
 
 /* Reply with a button that replaces the session by an SMS code for its number. */

@@ -1,5 +1,6 @@
 """MP7: WeChat may name a number that its user no longer has. `former` is such a user's web-view."""
 
+import concurrent.futures
 import contextlib
 import http.client
 
@@ -27,9 +28,9 @@ class FormerNumbers(ShellCase):
     def register(visitor, pin=PIN):
         return visitor.post("/register", name="李静", pin=pin, pin_again=pin)
 
-    def accounts(self, phone, **proof):
-        answer = self.call("POST", "/v1/crm/member-searches", {"phone": phone, **proof}, self.crm_token())[1]
-        return [item["account"] for item in answer["items"] if not proof or item["is_proved"]]
+    def accounts(self, phone):
+        answer = self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]
+        return [item["account"] for item in answer["items"]]
 
     def restart_crm(self):
         self.chain.kill(self.chain.crm())
@@ -117,6 +118,50 @@ class FormerNumbers(ShellCase):
         self.assertIn(ASKS_FOR_SMS, former.post("/not-mine").text)
         self.assertNotIn(ASKS_FOR_SMS, former.get("/messages").text)
 
+    def test_a_former_owner_does_not_end_the_new_owner_s_not_my_account(self):
+        member = self.card()
+        new_owner = self.prove_number(member["phone"])
+        new_owner.post("/not-mine")
+
+        self.in_shell(member)
+
+        self.assertEqual(new_owner.get("/").path, "/register")
+
+    def test_a_former_owner_has_three_guesses_in_90_days_and_leaves_the_member_two(self):
+        member = self.card(12345)
+        former = self.tap(member["phone"])
+
+        statuses = [former.post("/proof", pin="730518").status for _ in range(5)]
+        self.sign_in(member)
+        self.chain.sql("UPDATE crm.sign_in SET at = at - interval '89 days'")
+        soon = former.post("/proof", pin=PIN)
+        self.chain.sql("UPDATE crm.sign_in SET at = at - interval '2 days'")
+
+        self.assertEqual((statuses, ASKS_FOR_SMS in soon.text), ([400, 400, 400, 429, 429], True))
+        self.assertIn("Balance ¥123.45", former.post("/proof", pin=PIN).text)
+
+    def test_a_merge_does_not_open_the_member_s_account_to_a_former_owner(self):
+        old = self.card()
+        former = self.in_shell(old).visitor
+        member = self.card(12345, phone=old["phone"])
+        self.till("/v1/cards/merge", {"card_no": old["card_no"], "pin": PIN, "into_card_no": member["card_no"],
+                                      "into_pin": PIN, "operator": "王"})
+        self.chain.wait_booked()
+
+        self.assertIn(ASKS_FOR_PROOF, self.tap(old["phone"], like=former).get("/").text)
+
+    def test_wechat_users_who_register_a_number_at_once_open_one_account(self):
+        phone = self.new_phone()
+        visitors = [self.tap(phone) for _ in range(4)]
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            list(pool.map(self.register, visitors))
+        wait_until(lambda: self.accounts(phone))
+        self.chain.wait_booked()
+
+        self.assertEqual(len(self.accounts(phone)), 1)
+        self.assertEqual(sum(ASKS_FOR_PROOF in visitor.get("/").text for visitor in visitors), 3)
+
     def test_the_new_owner_disowns_the_account_after_an_sms_and_joins(self):
         phone = self.card(12345)["phone"]
         visitor = self.tap(phone)
@@ -137,7 +182,7 @@ class FormerNumbers(ShellCase):
         self.assertIn("already been registered today", page.error)
         self.assertEqual(len(wait_until(lambda: self.accounts(phone))), 1)
 
-    def test_the_same_name_does_not_take_over_a_registration_that_a_crash_has_interrupted(self):
+    def test_the_same_name_does_not_take_over_a_registration_after_a_crash(self):
         phone = self.new_phone()
         own, former = self.prove_number(phone), self.tap(phone)
         with self.without_relay():
@@ -147,11 +192,10 @@ class FormerNumbers(ShellCase):
                 self.register(own)
             self.restart_crm()
 
-            self.register(former, pin="730518")
+            refused = self.register(former, pin="730518")
+            self.register(own)
 
-        wait_until(lambda: self.accounts(phone))
-        (account,) = self.accounts(phone, pin=PIN)
-        self.till("/v1/top-ups", {"account": account, "paid": 5000, "tender": "cash"})
-        own.post("/proof", pin=PIN)
-        wait_until(lambda: "Balance ¥50 " in own.get("/").text)
-        self.assertIn("Balance ¥0 ", former.get("/").text)
+        self.assertIn("already been registered today", refused.error)
+        wait_until(lambda: self.accounts(phone))  # the member's record reaches HQ after the account
+        wait_until(lambda: "Balance ¥0 " in own.get("/").text)
+        self.assertIn(ASKS_FOR_PROOF, former.get("/").text)

@@ -127,6 +127,12 @@ struct page_hash {
 };
 struct page_hash page_hash(const char *purpose, const char *text);
 
+/* Whether the session's number is from WeChat, and no SMS code has confirmed it (MP7). */
+static inline bool page_is_by_shell(const struct page_request *r)
+{
+	return r->shell_user[0] != '\0';
+}
+
 /* The hashes by which the database knows the request's number and session. */
 struct page_hash page_number_hash(const struct page_request *r);
 struct page_hash page_session_hash(const struct page_request *r);

@@ -14,7 +14,7 @@
 #include "crm/io/page/profile/wechat.sql.h"
 
 /* Case counts in an openid, but not in page_hash(). */
-static struct page_hash hash_of(const char *openid)
+struct page_hash wechat_openid_hash(const char *openid)
 {
 	char hex[2 * PAGE_OPENID_MAX + 1];
 
@@ -81,8 +81,8 @@ static void on_openid(struct page_request *r, json_t *answer)
 		return;
 	}
 	r->kept = json_string(openid);
-	page_query(r, find_link_sql, 2, (const char *const[]){ hash_of(openid).text, r->now },
-		   on_link_found);
+	page_query(r, find_link_sql, 2,
+		   (const char *const[]){ wechat_openid_hash(openid).text, r->now }, on_link_found);
 }
 
 /* If the official account lacks the page's domain, WeChat shows an error and does not return. A first link shows that
@@ -143,8 +143,9 @@ void wechat_link(struct page_request *r, const char *openid, page_handler *next)
 {
 	r->after_steps = next;
 	page_query(r, "SELECT crm.link_wechat($1, $2, $3)", 3,
-		   (const char *const[]){ page_session_hash(r).text,
-					  openid[0] != '\0' ? hash_of(openid).text : NULL, r->now },
+		   (const char *const[]){
+			   page_session_hash(r).text,
+			   openid[0] != '\0' ? wechat_openid_hash(openid).text : NULL, r->now },
 		   on_linked);
 }
 

@@ -4,6 +4,9 @@
 
 #include "crm/io/page/common/request.h"
 
+/* The keyed hash by which the database knows a WeChat user. */
+struct page_hash wechat_openid_hash(const char *openid);
+
 /* For the first page of a browser without a session. Inside WeChat, try to sign it in. Otherwise, or if that fails,
  * call `by_sms`. */
 void wechat_sign_in(struct page_request *r, page_handler *by_sms);

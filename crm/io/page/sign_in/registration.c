@@ -133,11 +133,10 @@ static void on_opened(void *ctx, const struct http_result *result)
 }
 
 /* HQ learns of a new account only a moment later. So the key is the same for all of a number's attempts on a day, in
- * any browser, and a second attempt gets the account of the first. ONLINE does not compare their PINs, so each user of
- * the mini-programme has another key (MP7). */
+ * any browser, and a second attempt gets the account of the first. */
 static void open_account(struct page_request *r)
 {
-	char pin[PIN_MAX + 1], attempt[64 + sizeof(r->shell_user)], store[STORE_CODE_MAX];
+	char pin[PIN_MAX + 1], attempt[64], store[STORE_CODE_MAX];
 	json_t *member = json_copy(r->kept);
 
 	(void)page_field(r, "pin", pin, sizeof(pin)); /* page_register() has checked it */
@@ -146,7 +145,7 @@ static void open_account(struct page_request *r)
 	(void)json_object_set_new(member, "notice_version", json_integer(r->notice_version));
 	if (page_has(r, "consent", "yes"))
 		(void)json_object_set_new(member, "consent", html_consent(r));
-	snprintf(attempt, sizeof(attempt), "%s %.10s%s", r->phone, r->now, r->shell_user);
+	snprintf(attempt, sizeof(attempt), "%s %.10s", r->phone, r->now);
 	page_call_store(r, "/v1/cards", contact_key_hash("registration", attempt).hex,
 			json_pack("{s:o, s:s, s:s*}", "member", member, "pin", pin, "home_store",
 				  store[0] != '\0' ? store : NULL),
@@ -154,10 +153,29 @@ static void open_account(struct page_request *r)
 	sodium_memzero(pin, sizeof(pin));
 }
 
+static void on_claimed(struct page_request *r, const PGresult *rows)
+{
+	if (pg_bool(rows, 0, 0))
+		open_account(r);
+	else
+		refuse_second_account(r);
+}
+
+/* MP7 ONLINE compares no PINs of two attempts. So a number's former owner could repeat the member's. */
+static void claim_number(struct page_request *r)
+{
+	char day[sizeof("2027-01-31")];
+
+	snprintf(day, sizeof(day), "%.10s", r->now);
+	page_query(r, claim_registration_sql, 3,
+		   (const char *const[]){ page_number_hash(r).text, day, r->shell_user },
+		   on_claimed);
+}
+
 static void on_notice(struct page_request *r)
 {
 	if (r->error == NULL)
-		open_account(r);
+		claim_number(r);
 	else
 		page_show_registration(r);
 }
@@ -177,12 +195,10 @@ static void on_stores(struct page_request *r, const PGresult *stores)
 
 static void on_accounts(struct page_request *r, const PGresult *rows)
 {
-	if (!pg_null(rows, 0, ACCOUNTS_KNOWN) || !pg_null(rows, 0, ACCOUNTS_UNPROVED))
-		page_redirect(r, "/");
-	else if (pg_bool(rows, 0, ACCOUNTS_IS_OPENING))
-		refuse_second_account(r);
-	else
+	if (pg_null(rows, 0, ACCOUNTS_KNOWN) && pg_null(rows, 0, ACCOUNTS_UNPROVED))
 		stores_read_choices(r, on_stores);
+	else
+		page_redirect(r, "/");
 }
 
 void page_register(struct page_request *r)

@@ -14,6 +14,7 @@
 #include "crm/io/mini_programme/mini_programme.h"
 #include "crm/io/page/common/html.h"
 #include "crm/io/page/common/shell.h"
+#include "crm/io/page/profile/wechat.h"
 #include "crm/io/page/routes.h"
 
 #define WORD_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
@@ -97,7 +98,7 @@ static void on_phone(void *ctx, struct provider_response response, const json_t 
 	(void)response;
 	if (!r->d->workers.is_stopped &&
 	    read_number(json_object_get(answer, "phone_info"), r->phone))
-		page_open_session(r, page_hash("shell_user", r->payer).text);
+		page_open_session(r, wechat_openid_hash(r->payer).text);
 	else
 		leave(r);
 }

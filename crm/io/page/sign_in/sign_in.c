@@ -351,7 +351,7 @@ void page_show_proof(struct page_request *r)
 	html_end_form(r, tr(r, "确认", "Continue"));
 	html(r, "<a class=\"button minor\" href=/help>%s</a></section>",
 	     tr(r, "忘记密码", "Forgot my PIN"));
-	if (r->shell_user[0] != '\0') {
+	if (page_is_by_shell(r)) {
 		html(r, "<section><p>%s</p>",
 		     tr(r, "90 天内用短信验证码登录过的，也可以只凭验证码登录。",
 			"If you have signed in by SMS within 90 days, a new code is enough."));
@@ -409,7 +409,8 @@ static void log_wrong_proof(struct page_request *r, const json_t *items)
 	free(text);
 }
 
-/* A proof also ends a "not my account" that the member has sent by mistake. */
+/* A proof also ends a "not my account" that the member has sent by mistake. A number's former owner must not
+ * end the new owner's (MP7). */
 static void on_compared(void *ctx, const struct http_result *result)
 {
 	json_t *answer = result->status == 200 ? json_loadb(result->body, result->len, 0, NULL) :
@@ -423,7 +424,8 @@ static void on_compared(void *ctx, const struct http_result *result)
 			   (const char *const[]){ r->text }, on_not_compared);
 	} else if (item == NULL) {
 		log_wrong_proof(r, json_object_get(answer, "items"));
-	} else if (send_records_note_opt_out(contact_pair_hash(r->phone,
+	} else if (!page_is_by_shell(r) &&
+		   send_records_note_opt_out(contact_pair_hash(r->phone,
 							       json_text(item, "account")),
 					     "account", "lift") < 0) {
 		page_fail(r, "the opt-out cannot be written");
@@ -435,6 +437,11 @@ static void on_compared(void *ctx, const struct http_result *result)
 
 static void on_proof_begun(struct page_request *r, const PGresult *rows)
 {
+	if (pg_null(rows, 0, 0) && page_is_by_shell(r)) {
+		page_set_error(r, 429, "输错次数过多。", "There were too many mistakes.");
+		page_ask_for_sms(r);
+		return;
+	}
 	if (pg_null(rows, 0, 0)) {
 		page_set_error(
 			r, 429, "输错次数过多，请一天后再试，或到门店咨询。",
@@ -456,8 +463,9 @@ void page_check_proof(struct page_request *r)
 		r->kept = json_pack("{s:s, s:s}", "phone", r->phone, "pin", pin);
 	sodium_memzero(pin, sizeof(pin));
 	if (r->kept != NULL) {
-		page_query(r, "SELECT crm.begin_proof($1, $2)", 2,
-			   (const char *const[]){ page_number_hash(r).text, r->now },
+		page_query(r, "SELECT crm.begin_proof($1, $2, $3)", 3,
+			   (const char *const[]){ page_number_hash(r).text, r->now,
+						  page_is_by_shell(r) ? "t" : "f" },
 			   on_proof_begun);
 		return;
 	}
