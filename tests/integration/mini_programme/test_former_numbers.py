@@ -32,8 +32,7 @@ class FormerNumbers(ShellCase):
         answer = self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]
         return [item["account"] for item in answer["items"]]
 
-    def restart_crm(self):
-        self.chain.kill(self.chain.crm())
+    def start_crm(self):
         self.chain.start(self.chain.crm())
         self.wait_token()
 
@@ -186,11 +185,13 @@ class FormerNumbers(ShellCase):
         phone = self.new_phone()
         own, former = self.prove_number(phone), self.tap(phone)
         with self.without_relay():
+            self.chain.kill(self.chain.crm())
             with self.chain.fault("crm.page_after_opening:1"):
-                self.restart_crm()
+                self.start_crm()
             with self.assertRaises((OSError, http.client.HTTPException)):
                 self.register(own)
-            self.restart_crm()
+            wait_until(lambda: self.chain.process("crm").pid is None, what="the crash")
+            self.start_crm()
 
             refused = self.register(former, pin="730518")
             self.register(own)
