@@ -29,6 +29,13 @@
 #define JOURNAL_PAYMENT_FIELDS "ref, verb, order_no, tender, amount, lane, operator, at_ms, reason"
 #define JOURNAL_PAYMENT_COLUMNS JOURNAL_PAYMENT_FIELDS ", state, voided_lane, voided_by, voided_seq"
 
+#define JOURNAL_ORDER_FIELDS                                                          \
+	"number, reason, state, version, reported, is_gift, is_later, is_inherited, " \
+	"confirmed_ms, sold_ms, started_ms, ready_ms, ended_ms, pickup_ms, due_ms, "  \
+	"pickup_day, sale_day, pickup_no, started_lane, sale_incarnation, sale_seq, " \
+	"entry_seq, shelf, payable, refunded, points_used, points_earned"
+#define JOURNAL_SELECT_ORDER "SELECT " JOURNAL_ORDER_FIELDS " FROM online_order "
+
 /* A card's state, with our own block. */
 #define JOURNAL_CARD_STATE "max(state, blocked_seq IS NOT NULL)"
 
@@ -520,19 +527,21 @@
 		       "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) "          \
 		       "ON CONFLICT (ref) DO UPDATE SET reason = ?9, state = ?10, "                \
 		       "voided_lane = ?11, voided_by = ?12, voided_seq = ?13")                     \
-	X(ONLINE_ORDER_GET, "SELECT * FROM online_order WHERE number = ?1")                        \
+	X(ONLINE_ORDER_GET, JOURNAL_SELECT_ORDER "WHERE number = ?1")                              \
 	X(ONLINE_ORDER_DATA, "SELECT data FROM online_order WHERE number = ?1")                    \
 	X(ONLINE_ORDER_OF_SALE,                                                                    \
-	  "SELECT * FROM online_order WHERE sale_incarnation = ?1 AND sale_seq = ?2")              \
+	  JOURNAL_SELECT_ORDER "WHERE sale_incarnation = ?1 AND sale_seq = ?2")                    \
 	X(ONLINE_ORDER_REFUNDED, "SELECT coalesce(max(refunded), 0) FROM foreign_receipt "         \
 				 "WHERE node = ?1 AND incarnation = ?2 AND seq = ?3")              \
-	X(ONLINE_ORDER_OPEN, "SELECT * FROM online_order WHERE state <= 3 ORDER BY pickup_ms")     \
+	X(ONLINE_ORDER_OPEN, JOURNAL_SELECT_ORDER "WHERE state <= 3 ORDER BY pickup_ms")           \
 	X(ONLINE_ORDER_UNREPORTED,                                                                 \
-	  "SELECT * FROM online_order WHERE reported <> version ORDER BY confirmed_ms")            \
-	X(ONLINE_ORDER_ENDED, "SELECT * FROM online_order INDEXED BY online_order_ended "          \
-			      "WHERE state > 3 AND sale_seq > 0 ORDER BY ended_ms DESC LIMIT 100") \
+	  JOURNAL_SELECT_ORDER "WHERE reported <> version ORDER BY confirmed_ms")                  \
+	X(ONLINE_ORDER_ENDED, JOURNAL_SELECT_ORDER                                                 \
+	  "INDEXED BY online_order_ended "                                                         \
+	  "WHERE state > 3 AND sale_seq > 0 ORDER BY ended_ms DESC LIMIT 100")                     \
 	X(ONLINE_ORDER_PUT,                                                                        \
-	  "REPLACE INTO online_order SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, "   \
+	  "REPLACE INTO online_order (" JOURNAL_ORDER_FIELDS ", data, note_account) "              \
+	  "SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, "                             \
 	  "?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24, ?25, ?26, ?27, data, "      \
 	  "iif(data ->> 'note' <> '', data ->> 'account', NULL) FROM (SELECT "                     \
 	  "coalesce(?28, (SELECT data FROM online_order WHERE number = ?1), '{}') AS data)")       \

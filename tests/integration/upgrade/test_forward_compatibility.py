@@ -50,7 +50,7 @@ def add_columns(path):
     return move_version(path, 1)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 class InAChain(unittest.TestCase):
     """Each test has a store of its own."""
 
