@@ -82,6 +82,7 @@ class CardsCase(Cards, IncarnationsCase):
 
     def assert_noticed(self, table, change, back):
         """The proof of the books notices this UPDATE."""
+        self.chain.wait_summed()
         self.chain.sql(f"UPDATE trib.{table} SET {change}")
         status, output = self.chain.tribctl_status("books", "check")
         self.chain.sql(f"UPDATE trib.{table} SET {back}")

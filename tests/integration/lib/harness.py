@@ -486,6 +486,17 @@ class Chain(cluster.Chain):
                 yield f"{name} runs version {health['rules_version']} of the rules"
         if not progress["is_followed"] and any(map(self.is_ready, self.crms())):
             yield "trib-crm has not followed the books"
-        if with_reports and self.sql("SELECT 1 FROM trib.report_backlog"):
-            http(f"{self.hq()['url']}/v1/reports/sales", token=self.hq()["token"], timeout=60)
+        if with_reports and not self._is_summed():
             yield "HQ's job is due: sums of the reports"
+
+    def wait_summed(self):
+        """Wait until the reports' worker has summed all booked entries. Unlike wait_at_rest(), it needs no running
+        host. Call it before altering a row that the worker reads: its copy would outlast the alteration."""
+        wait_until(self._is_summed, what="all booked entries are summed, which")
+
+    def _is_summed(self):
+        """Whether the reports' worker has no backlog. If it has one, a request for a report makes it run at once."""
+        if not self.sql("SELECT 1 FROM trib.report_backlog"):
+            return True
+        http(f"{self.hq()['url']}/v1/reports/sales", token=self.hq()["token"], timeout=60)
+        return False

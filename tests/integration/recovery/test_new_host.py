@@ -57,6 +57,7 @@ class NewHost(IncarnationsCase):
                 f" get_byte({at}, length({at}) - 1) # 1) FROM trib.store s WHERE s.store = j.store"
                 f" AND code = '{self.code}' AND incarnation = 1 AND {seq} BETWEEN first_seq AND last_seq")
         self.wait_for(self.host)
+        self.chain.wait_summed()
         self.chain.sql(flip)
         try:
             yield

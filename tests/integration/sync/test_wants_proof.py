@@ -45,6 +45,7 @@ class Proof(WantsCase):
     def assert_found(self, change, undo, *checks):
         """Make a change: the proof must find exactly these differences. After the change is undone
         there must be none."""
+        self.chain.wait_summed()
         self.chain.sql(change)
         try:
             status, found = self.check()
